@@ -26,15 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 @StableApi
 public final class JournalMigration {
-  /** Stands in place of the id of a plug-in that the application does not use. */
+  /** The plug-in id to pass if the application does not use that kind of plug-in. */
   public static final String NONE = "none";
 
   /**
-   * What the target holds after a migration whose comparison has found no difference.
+   * The contents of the target after a successful migration.
    *
-   * @param emptiedIds the ids whose events are all deleted, and whose highest sequence number was
-   *     copied
-   * @param notes what could not be carried over, and what is left to do
+   * @param emptiedIds the number of ids whose events are all deleted, so that only their highest sequence number was copied
+   * @param notes messages about data that could not be migrated, and about remaining manual steps
    */
   public record Report(
       long events, long emptiedIds, long snapshots, long states, List<String> notes) {}
@@ -58,9 +57,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Takes the plug-in ids of the other journal, snapshot store and durable-state store, or {@link
-   * #NONE}. From now on, {@link RaftJournal#whenReady} in this process does not wait for an
-   * unfinished import.
+   * Creates a migration. The strings are the plug-in ids of the other journal, snapshot store and durable-state store, or {@link #NONE}.
    */
   public static JournalMigration of(
       ActorSystem<?> system, String journal, String snapshots, String states) {
@@ -68,8 +65,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Names the read journal whose {@code currentPersistenceIds} are imported, and which has the
-   * times of events that are replayed without. JDBC needs none.
+   * Sets the read journal whose {@code currentPersistenceIds} are imported. It also supplies the timestamps of events if the source replays events without them. Not needed for JDBC.
    */
   public JournalMigration query(String pluginId) {
     this.query = Objects.requireNonNull(pluginId, "pluginId");
@@ -77,8 +73,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Lists each persistence id to import once, in place of a query. It is iterated several times.
-   * JDBC ignores it. The import is refused if the source has nothing for one of the ids.
+   * Sets the persistence ids to import, as an alternative to {@link #query}. The list must have no duplicates, and is iterated several times. An import from JDBC ignores it. The import is refused if the source has no data for one of the ids.
    */
   public JournalMigration persistenceIds(Iterable<String> all) {
     this.ids = ListedIds.of(Objects.requireNonNull(all, "all"));
@@ -122,7 +117,7 @@ public final class JournalMigration {
   }
 
   /**
-   * The listener gets the name of each step and its number of items, at 0 and after every 1,000.
+   * Sets a listener that receives the name of the current step and the number of items processed. It is called at the start of each step and after every 1,000 items.
    */
   public JournalMigration onProgress(BiConsumer<String, Long> listener) {
     this.progress = Objects.requireNonNull(listener, "listener");

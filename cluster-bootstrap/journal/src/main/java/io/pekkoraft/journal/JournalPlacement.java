@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Where the journal's partitions are stored, as their leaders last reported it. {@link
- * RaftJournal#placement} returns it, and {@link #toString} describes it for people. It is
- * immutable.
+ * The assignment of the journal's partitions to nodes, as the partitions' leaders last reported it. See {@link RaftJournal#placement}. {@link #toString} returns a readable summary. Immutable.
  */
 @StableApi
 public final class JournalPlacement {

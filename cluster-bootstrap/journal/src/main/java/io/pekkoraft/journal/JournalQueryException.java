@@ -65,14 +65,13 @@ public final class JournalQueryException extends RuntimeException {
   }
 
   /**
-   * Returns where the journal's kept history ends, if the query's offset was lost in a restore or a
-   * recovery. A query from there gets all new events.
+   * Returns the offset at which the surviving history ends, if the query's offset was lost in a restore or a recovery. A query from the returned offset gets all new events.
    */
   public Optional<Offset> lastKeptOffset() {
     return Optional.ofNullable(lastKept);
   }
 
-  /** Notes the item that cannot be read, so that a projection can skip it. */
+  /** Records the item that cannot be read, so that a projection can skip it. */
   @InternalApi
   public JournalQueryException at(ItemPlace item) {
     unreadable = item;

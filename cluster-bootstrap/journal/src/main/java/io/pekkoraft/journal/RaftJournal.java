@@ -119,7 +119,7 @@ public final class RaftJournal implements Extension {
   }
 
   /**
-   * Returns where the partitions are stored, and how far the present move is. It works in any
+   * Returns where the partitions are stored, and the progress of the current move. It works in any
    * process, also in one without a member.
    *
    * @return a stage that fails with a {@link TimeoutException} if no majority of the storage nodes
@@ -167,10 +167,7 @@ public final class RaftJournal implements Extension {
    * Call it on every member: in a process that stores nothing, it does nothing. The write-ahead log
    * keeps its copies until their segments are reused, and backups keep theirs.
    *
-   * @return a stage that completes when those files no longer contain that data. It waits for a
-   *     backup or transfer that still uses older files. It fails with a {@link TimeoutException}
-   *     after {@code timeout}, and a rewrite that has begun then goes on. Partitions are purged one
-   *     after the other, and each call begins with the first, so allow enough time for all
+   * @return a stage that completes when the member's files no longer contain the deleted data. It waits for any backup or transfer that still uses older files. It fails with a {@link TimeoutException} after {@code timeout}, but a running rewrite continues. Partitions are purged one after the other, and each call begins with the first, so allow enough time for all
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

@@ -86,7 +86,7 @@ public final class RaftReadJournal
     return PersistenceQuery.get(system).getReadJournalFor(RaftReadJournal.class, IDENTIFIER);
   }
 
-  /** Both numbers are inclusive. The stream completes when the entity has reached the second. */
+  /** Both bounds are inclusive. The stream completes when the entity reaches the upper bound. */
   @Override
   public Source<EventEnvelope, NotUsed> eventsByPersistenceId(
       String persistenceId, long fromSequenceNr, long toSequenceNr) {
@@ -141,7 +141,7 @@ public final class RaftReadJournal
     return queries.lastSequenceNr(persistenceId);
   }
 
-  /** Reads the time that the event's {@code TimestampOffset} has. */
+  /** Reads the timestamp of the event's {@code TimestampOffset}. */
   @Override
   public CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
     return queries.timestampOf(persistenceId, sequenceNr);

@@ -10,17 +10,17 @@ public final class FailingEvent extends JournalValue {
     super(tree);
   }
 
-  /** Returns its id; empty if the source has none. */
+  /** Returns the persistence id; empty if the projection's source provides none. */
   public String persistenceId() {
     return tree.text("persistenceId");
   }
 
-  /** Returns its sequence number or revision; 0 if the source has none. */
+  /** Returns the sequence number or revision; 0 if the projection's source provides none. */
   public long number() {
     return tree.number("number");
   }
 
-  /** Returns its offset, which {@link JournalAdmin#skip} takes. */
+  /** Returns the offset to pass to {@link JournalAdmin#skip}. */
   public String offset() {
     return tree.text("offset");
   }

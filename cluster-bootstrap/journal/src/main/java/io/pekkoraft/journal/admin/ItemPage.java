@@ -5,14 +5,14 @@ import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
 import java.util.Optional;
 
-/** Some of the events or snapshots of an entity. */
+/** A page of the events or snapshots of an entity. */
 @StableApi
 public final class ItemPage extends JournalValue {
   ItemPage(FieldTree tree) {
     super(tree);
   }
 
-  /** Returns the items. There are fewer than were asked for if they are large. */
+  /** Returns the items. If they are large, the page has fewer than requested. */
   public List<StoredItem> items() {
     return tree.trees("items").stream().map(StoredItem::new).toList();
   }

@@ -28,8 +28,7 @@ import org.apache.pekko.persistence.query.Sequence;
  * JournalAdmin.get(system).events("Cart|42", 1, 100).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>A stage fails with a {@link JournalAdminException}, also for a wrong argument. There is no
- * further access control: any process that can reach a node over Artery may do all of this.
+ * <p>The returned stages fail with a {@link JournalAdminException}, even for an invalid argument. There is no access control: any process that can reach a node over Artery can use all operations.
  */
 @StableApi
 public final class JournalAdmin {
@@ -46,7 +45,7 @@ public final class JournalAdmin {
   }
 
   /**
-   * Returns an instance for which this node does the work.
+   * Returns an instance whose requests run on this node.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the journal is not enabled
    */
@@ -54,7 +53,7 @@ public final class JournalAdmin {
     return serving(JournalGroup.of(system));
   }
 
-  /** Makes a node answer requests. */
+  /** Starts serving admin requests on this node, and returns an instance that uses it. */
   @InternalApi
   public static JournalAdmin serving(JournalGroup journal) {
     ActorSystem<?> system = journal.here().system();
@@ -63,7 +62,7 @@ public final class JournalAdmin {
   }
 
   /**
-   * Returns an instance for which another node does the work. This actor system needs only remoting
+   * Returns an instance whose requests run on another node. This actor system needs only remoting
    * and {@code pekko-raft-application.conf}.
    *
    * @param process the node's Artery address, such as {@code pekko://shop@10.0.0.1:2551}
@@ -73,7 +72,7 @@ public final class JournalAdmin {
         system, Objects.requireNonNull(process, "process"), Duration.ofSeconds(30));
   }
 
-  /** Returns a copy whose requests end after this time instead of 30 seconds. */
+  /** Returns a copy with the given request timeout. The default is 30 seconds. */
   public JournalAdmin withTimeout(Duration other) {
     return new JournalAdmin(system, process, Objects.requireNonNull(other, "timeout"));
   }
@@ -81,7 +80,7 @@ public final class JournalAdmin {
   /**
    * Lists the ids that have events, snapshots or a durable state.
    *
-   * @param prefix what they begin with, such as {@code "Cart|"}; empty for all
+   * @param prefix the prefix of the ids, such as {@code "Cart|"}; empty for all ids
    * @param after {@link IdPage#next} of the previous page; empty for the first
    * @param limit from 1 to 1,000
    */

@@ -3,7 +3,7 @@ package io.pekkoraft.journal.admin;
 import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A request of {@link JournalAdmin} was refused, or has not ended in time. */
+/** A request of {@link JournalAdmin} was refused or timed out. */
 @StableApi
 public final class JournalAdminException extends RuntimeException {
   private static final long serialVersionUID = 1;

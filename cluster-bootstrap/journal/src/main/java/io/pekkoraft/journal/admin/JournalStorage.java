@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Where the journal is stored, and how much room it has. */
+/** The location and disk usage of the journal's partitions. */
 @StableApi
 public final class JournalStorage extends JournalValue {
   JournalStorage(FieldTree tree) {
@@ -23,13 +23,13 @@ public final class JournalStorage extends JournalValue {
     return tree.trees("nodes").stream().map(NodeStorage::new).toList();
   }
 
-  /** Returns the ids of the members that have not answered. Those of release 0.3.0 never do. */
+  /** Returns the ids of the members that did not answer. Members that run 0.3.0 never answer. */
   public List<String> silentNodes() {
     return tree.texts("silentNodes");
   }
 
   /**
-   * Returns the time of the newest complete set that {@code raft backup} has fetched, or that is in
+   * Returns the time of the newest complete backup set that {@code raft backup} has fetched, or that is in
    * any node's {@code pekko-raft.backup.directory}.
    */
   public Optional<Instant> lastBackup() {

@@ -3,29 +3,29 @@ package io.pekkoraft.journal.admin;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 
-/** The disk of one node. */
+/** The disk usage of one node. */
 @StableApi
 public final class NodeStorage extends JournalValue {
   NodeStorage(FieldTree tree) {
     super(tree);
   }
 
-  /** Returns its {@code pekko-raft.node.id}. */
+  /** Returns the node's {@code pekko-raft.node.id}. */
   public String id() {
     return tree.text("id");
   }
 
-  /** Returns the disk space of its stores. */
+  /** Returns the disk space that the node's stores use. */
   public long bytes() {
     return tree.number("bytes");
   }
 
-  /** Returns the free space on its volume. */
+  /** Returns the free space on the node's volume. */
   public long freeBytes() {
     return tree.number("freeBytes");
   }
 
-  /** Returns how much of that can be used before the disk counts as low; 0 if it is low. */
+  /** Returns the space that can still be used before the disk counts as low; 0 if it is low. */
   public long roomBytes() {
     return tree.number("roomBytes");
   }

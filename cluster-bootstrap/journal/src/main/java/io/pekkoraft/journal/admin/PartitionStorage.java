@@ -12,22 +12,22 @@ public final class PartitionStorage extends JournalValue {
     super(tree);
   }
 
-  /** Returns the name of its group. */
+  /** Returns the name of the partition's group. */
   public String name() {
     return tree.text("name");
   }
 
-  /** Returns the id of its leader, if that has answered. */
+  /** Returns the id of the leader; empty if no leader answered. */
   public Optional<String> leader() {
     return tree.find("leader", String.class);
   }
 
-  /** Returns the ids of its members; none if no member has answered. */
+  /** Returns the ids of the members; empty if no member answered. */
   public List<String> members() {
     return tree.texts("members");
   }
 
-  /** Returns the disk space of its largest store. */
+  /** Returns the disk space that the largest replica's store uses. */
   public long bytes() {
     return tree.number("bytes");
   }

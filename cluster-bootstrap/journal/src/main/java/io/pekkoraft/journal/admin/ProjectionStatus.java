@@ -12,35 +12,35 @@ public final class ProjectionStatus extends JournalValue {
     super(tree);
   }
 
-  /** Returns the name in its {@code ProjectionId}. */
+  /** Returns the name part of the {@code ProjectionId}. */
   public String name() {
     return tree.text("name");
   }
 
-  /** Returns the key in its {@code ProjectionId}. */
+  /** Returns the key part of the {@code ProjectionId}. */
   public String key() {
     return tree.text("key");
   }
 
-  /** Returns its stored offset, which is a plain number for a {@code Sequence}. */
+  /** Returns the stored offset, which is a plain number for a {@code Sequence}. */
   public Optional<String> offset() {
     return tree.find("offset", String.class);
   }
 
-  /** Returns whether it is paused. */
+  /** Returns whether the projection is paused. */
   public boolean isPaused() {
     return tree.flag("paused");
   }
 
   /**
-   * Returns the id or address of the node that has its actor; empty if no such node has answered.
+   * Returns the id or address of the node that runs the projection; empty if no such node answered.
    */
   public Optional<String> node() {
     return tree.find("node", String.class);
   }
 
   /**
-   * Returns the age of the event that it is at, or zero while it waits for events. It is empty if
+   * Returns the age of the current event, or zero while the projection waits for events. The result is empty if
    * the projection is paused or does not run.
    */
   public Optional<Duration> lag() {
@@ -48,19 +48,19 @@ public final class ProjectionStatus extends JournalValue {
   }
 
   /**
-   * Returns whether it has failed at its present event, or has been failing or waiting for its
+   * Returns whether the projection has failed on its current event, or has been failing or waiting for its
    * handler for 30 seconds.
    */
   public boolean isStuck() {
     return tree.flag("stuck");
   }
 
-  /** Returns the exception that it has failed with, whose message may contain stored data. */
+  /** Returns the projection's exception as text, which may contain stored data. */
   public Optional<String> failure() {
     return tree.find("failure", String.class);
   }
 
-  /** Returns the event at which it is stuck. */
+  /** Returns the event at which the projection is stuck. */
   public Optional<FailingEvent> failingEvent() {
     return tree.tree("failingEvent").map(FailingEvent::new);
   }

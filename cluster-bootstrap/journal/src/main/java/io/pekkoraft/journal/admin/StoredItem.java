@@ -13,52 +13,51 @@ public final class StoredItem extends JournalValue {
     super(tree);
   }
 
-  /** Returns its sequence number or revision. */
+  /** Returns the sequence number or revision. */
   public long number() {
     return tree.number("number");
   }
 
-  /** Returns when it was written, by the writer's clock. */
+  /** Returns the time of the write, by the writer's clock. */
   public Instant time() {
     return Instant.parse(tree.text("time"));
   }
 
-  /** Returns its offset in queries; empty for a snapshot. */
+  /** Returns the item's offset in queries; empty for a snapshot. */
   public Optional<Long> offset() {
     return tree.find("offset", String.class).map(Long::valueOf);
   }
 
-  /** Returns its tags. */
+  /** Returns the tags. */
   public List<String> tags() {
     return tree.texts("tags");
   }
 
-  /** Returns the name of its class, or its manifest if it cannot be read. */
+  /** Returns the class name, or the manifest if the item cannot be deserialized. */
   public String type() {
     return tree.text("type");
   }
 
   /**
-   * Returns its serialized size. That is a lower bound for a snapshot that is too large to show.
+   * Returns the serialized size, or a lower bound for a snapshot that is too large to show.
    */
   public long bytes() {
     return tree.number("bytes");
   }
 
-  /** Returns its content as JSON, if one of Pekko's Jackson serializers reads it. */
+  /** Returns the content as JSON, if the item uses one of Pekko's Jackson serializers. */
   public Optional<String> json() {
     return tree.find("json", String.class);
   }
 
   /**
-   * Returns its content if there is no JSON: its {@code toString}, or its bytes as UTF-8 if it
-   * cannot be read.
+   * Returns the content if there is no JSON: the object's {@code toString}, or the bytes as UTF-8 if they cannot be deserialized.
    */
   public Optional<String> text() {
     return tree.find("text", String.class);
   }
 
-  /** Returns why the content is cut, missing or unreadable. */
+  /** Returns why the content is truncated, missing or unreadable. */
   public Optional<String> problem() {
     return tree.find("problem", String.class);
   }

@@ -3,7 +3,7 @@ package io.pekkoraft.journal.admin;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 
-/** What the entities of one type have stored. */
+/** The amount of data that the entities of one type have stored. */
 @StableApi
 public final class TypeSize extends JournalValue {
   TypeSize(FieldTree tree) {
@@ -30,7 +30,7 @@ public final class TypeSize extends JournalValue {
     return tree.number("states");
   }
 
-  /** Returns their size in one replica, before compression and without indexes. */
+  /** Returns the total size in one replica, before compression and without indexes. */
   public long bytes() {
     return tree.number("bytes");
   }

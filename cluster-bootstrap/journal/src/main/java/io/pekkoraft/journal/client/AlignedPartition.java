@@ -24,23 +24,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's group, whose first command in each epoch names that epoch, and moves its clock to
- * the latest clock of the other partitions. A restore or a recovery can set one partition back
- * behind offsets that come from the others, or are stored there. Readers would skip its new events
- * if it went on from that time.
+ * A route that aligns a partition's clock with the other partitions at the start of each epoch. A restore or a recovery can set one partition's clock back behind offsets that readers already hold, and those readers would skip its new events. So the first command of an epoch records the epoch and advances the clock to the latest clock of the other partitions.
  *
- * <p>Every client holds its commands back until the partition has had that command. So only the
- * first client asks the other partitions. It does without those that do not answer if the partition
- * is in version 2, which leaves its lost stamps behind by itself. A change of the lock stores no
- * item, and is sent at once. Thread-safe.
+ * <p>Every client delays its commands until the partition is aligned, but only the first client has to read the other clocks. In state machine version 2, partitions that do not answer are ignored: one lost partition must not block the rest, and the clock jumps past the lost stamps anyway. Changes of the migration lock store no items and are sent at once. Thread-safe.
  */
 final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
   private static final byte[] LAST_STAMP = new PageQuery.LastStamp().encode();
   private static final byte[] CONDITION = new PageQuery.Condition().encode();
 
-  /** How long version 2 waits for the other partitions. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** The timeout for reading the other partitions' clocks in state machine version 2. */
+  private static final Duration CLOCK_READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final EpochRoute own;
   private final Map<String, EpochRoute> others;
@@ -76,7 +70,8 @@ final class AlignedPartition implements EpochRoute {
     }
     JournalBatch batch = JournalBatch.decode(command);
     if (batch.operations().stream().allMatch(ChangeLock.class::isInstance)) {
-      // No clock may move until an import has all locks, or queries would pass its old stamps.
+      // No clock may advance until an import has locked all partitions. Otherwise queries
+      // could move past the stamps of the imported items.
       return own.proposeIn(
           epoch, others.isEmpty() ? command : batch.withoutTime().encode(), timeout);
     }
@@ -85,7 +80,7 @@ final class AlignedPartition implements EpochRoute {
         .thenCompose(attempt::onLastEpoch);
   }
 
-  /** A command that waits for the alignment. If that fails, the command is certainly not done. */
+  /** A command that waits for the alignment. If the alignment fails, the command is not sent. */
   private final class Attempt {
     private final EpochBinding epoch;
     private final byte[] command;
@@ -113,7 +108,7 @@ final class AlignedPartition implements EpochRoute {
 
     private CompletionStage<Outcome> askOthers(boolean skipsSilent) {
       Duration timeout =
-          skipsSilent ? Collections.min(List.of(PATIENCE, timeLeft().dividedBy(2))) : timeLeft();
+          skipsSilent ? Collections.min(List.of(CLOCK_READ_TIMEOUT, timeLeft().dividedBy(2))) : timeLeft();
       CompletionStage<Map<String, ReadOutcome>> clocks =
           CompletableFuture.completedFuture(new LinkedHashMap<>());
       for (var group : others.entrySet()) {

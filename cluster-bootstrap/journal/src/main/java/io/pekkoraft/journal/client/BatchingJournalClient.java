@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link JournalClient} of a group that is reached through a member or a remote client. */
 public final class BatchingJournalClient implements JournalClient {
-  /** The largest part of a snapshot. Other writes pass between the parts. */
+  /** The maximum size of a snapshot part. Other writes can be sent between the parts. */
   private static final int PART_BYTES = 256 << 10;
 
-  /** An upper bound of the bytes of an operation, besides its id and its events or its part. */
+  /** An upper bound on the size of an operation, excluding its id and its payload. */
   private static final int OPERATION_BYTES = 40;
 
   private static final long ASK_HIGHEST = Long.MAX_VALUE;
@@ -53,7 +53,7 @@ public final class BatchingJournalClient implements JournalClient {
   /**
    * Creates a client, which sends nothing until it is used.
    *
-   * @param group the way to the partition's group
+   * @param group the route to the partition's group
    */
   public BatchingJournalClient(
       ActorSystem<?> system, EpochRoute group, JournalClientSettings settings) {
@@ -67,7 +67,7 @@ public final class BatchingJournalClient implements JournalClient {
     this.link = new GroupLink(group, time, ClientScheduler.of(system), settings.timeout(), seen);
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
-    // The reads of a quiet journal's watch time out, which must not count as failures.
+    // The watch has its own reader, so that its timeouts in an idle journal are not counted.
     this.news = new NewsWatch(link, new PageReader(link));
     this.closes = new CloseSender(link, sender);
   }
@@ -102,8 +102,8 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
     boolean asOwner = settings.fenceByRecovery();
-    // The first step only asks for the highest number. If it named a higher one that the id can
-    // reach, a late copy of it would delete later events.
+    // The first step only reads the highest sequence number, which limits the deletion.
+    // Otherwise a delayed duplicate of the deletion could delete newer events.
     return change(
         Kind.DELETION,
         id,
@@ -172,8 +172,7 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   /**
-   * An owner from the time of {@code fence-by-recovery} would refuse the next change of snapshots,
-   * which cannot say that it respects no owner. A deletion of no events says it instead.
+   * Clears the id's owner if {@code fence-by-recovery} is off. An owner left from when the setting was on would cause snapshot changes to be rejected. Snapshot operations have no flag to ignore the owner, so an empty event deletion is sent first to clear it.
    */
   private void endOwnership(String id) {
     if (!settings.fenceByRecovery()) {
@@ -220,7 +219,7 @@ public final class BatchingJournalClient implements JournalClient {
         : sender.submitSuccessor(Kind.STATE, id, revision, put).thenAccept(stored -> {});
   }
 
-  /** Notes that the page has the present state of an id, unless its epoch is over. */
+  /** Marks the id as up to date in this process, if the page was read in the current epoch. */
   private <T> JournalPage<T> known(Kind kind, String id, JournalPage<T> page) {
     GroupEpoch present = link.epoch();
     if (page.epoch() == present.number()) {

@@ -5,11 +5,11 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.message.Refusal;
 
-/** Says why a change has failed, and what to do about it. */
+/** Creates the exceptions for failed changes. The messages give the cause and the remedy. */
 final class ChangeFailures {
   private ChangeFailures() {}
 
-  /** For a result that is neither done nor to be continued. */
+  /** Returns the exception for a result other than {@code DONE} or {@code CONTINUE}. */
   static JournalRequestException refusedBy(PendingChange change, OperationResult result) {
     if (result.equals(OperationResult.FULL)) {
       String why =
@@ -38,7 +38,7 @@ final class ChangeFailures {
     return of(change, Reason.FENCED, why);
   }
 
-  /** For a command that had no results. */
+  /** Returns the exception for a command that failed as a whole. */
   static JournalRequestException after(PendingChange change, Outcome outcome) {
     if (outcome instanceof Outcome.Committed) {
       String why = "The members cannot read it. They may run an older release.";

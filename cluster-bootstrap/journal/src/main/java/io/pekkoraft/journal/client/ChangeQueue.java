@@ -13,15 +13,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered changes of a client. At most one change of each lane is ready or in flight, so
- * commands may overtake each other and be repeated without changing the order within a lane. It is
- * not thread-safe.
+ * The pending changes of a client. A {@linkplain PendingChange.Lane lane} is a sequence of changes to one id that must stay in order. At most one change per lane is ready or in flight, so reordered or retried commands cannot break that order. Not thread-safe.
  */
 final class ChangeQueue {
   private final Set<PendingChange> all = new LinkedHashSet<>();
   private final Map<PendingChange.Lane, PendingChange> lastOfLane = new HashMap<>();
 
-  /** The first changes of their lanes. Those that have ended meanwhile are skipped when taken. */
+  /** Changes that are first in their lane and can be sent. {@link #takeBatch} skips ended ones. */
   private final Deque<PendingChange> ready = new ArrayDeque<>();
 
   private long bytes;
@@ -31,12 +29,12 @@ final class ChangeQueue {
     return all.isEmpty();
   }
 
-  /** The size of the operations of all changes. */
+  /** Returns the total size of the encoded operations. */
   long bytes() {
     return bytes;
   }
 
-  /** The whole size of the snapshots that are being saved. */
+  /** Returns the total size of the snapshots that are being saved. */
   long snapshotBytes() {
     return snapshotBytes;
   }
@@ -61,7 +59,7 @@ final class ChangeQueue {
     }
   }
 
-  /** Takes the ready changes that fit into one command, beside a close, and belong to one epoch. */
+  /** Takes ready changes of one epoch that fit into a command, leaving room for a {@code Close}. */
   List<PendingChange> takeBatch(int maxBytes) {
     List<PendingChange> batch = new ArrayList<>();
     long size = 0;
@@ -84,14 +82,13 @@ final class ChangeQueue {
     return batch;
   }
 
-  /** Puts a change that was in flight before all others. */
+  /** Puts a change that was in flight back at the front of the queue. */
   void retry(PendingChange change) {
     ready.addFirst(change);
   }
 
   /**
-   * Gives a change that was in flight its next operation, and puts it behind the others. The rest
-   * of its lane gets the new deadline too, so that a large deletion does not fail the next write.
+   * Prepares the next operation of a multi-step change, and puts the change at the end of the queue. Later changes in its lane also get the new deadline, so that they do not time out behind a large deletion.
    */
   void proceed(PendingChange change, long value, long deadline) {
     int before = change.operation.length;
@@ -111,7 +108,7 @@ final class ChangeQueue {
     change.end();
   }
 
-  /** Lets the next change of a lane follow one that has ended and is not in flight. */
+  /** Makes the next change in the lane ready. The given change must have ended and not be in flight. */
   void release(PendingChange change) {
     if (change.successor == null) {
       lastOfLane.remove(change.lane);

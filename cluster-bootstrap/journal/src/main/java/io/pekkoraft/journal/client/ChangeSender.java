@@ -20,9 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers changes into commands, and sends each change again until its result is known or its
- * deadline has passed. While few commands are in flight, a change waits for nothing but the end of
- * its caller's burst. So batches grow with the load, and cost no latency without it.
+ * Batches changes into commands, and retries each change until its result is known or its deadline has passed. Unless too many commands are in flight, a change is sent as soon as the caller has finished its current burst of requests. So batches grow under load, and add no latency otherwise.
  *
  * <p>The lock is never held while the group is called or a result is completed.
  */
@@ -31,8 +29,7 @@ final class ChangeSender {
   private static final Duration TICK = Duration.ofMillis(100);
 
   /**
-   * Changes of this size do not wait for the end of a burst. A larger command would save little,
-   * and the group can work on this one while the caller prepares the next.
+   * Once this many bytes are queued, they are sent without waiting for the end of the burst. A larger command would save little, and the group can process this one while the caller prepares the next.
    */
   private static final int ENOUGH_BYTES = 96 << 10;
 
@@ -67,9 +64,9 @@ final class ChangeSender {
     return failures.getOrDefault(reason, 0L);
   }
 
-  /** Makes the operations of a change. */
+  /** Creates the operation for each step of a change. */
   interface Steps {
-    /** {@code value} is the first value, or that of the latest {@code CONTINUE}. */
+    /** {@code value} is the initial value, or the value of the latest {@code CONTINUE} result. */
     JournalOperation make(long count, long value);
   }
 
@@ -84,8 +81,7 @@ final class ChangeSender {
   }
 
   /**
-   * Submits a change that only the number of its predecessor protects. Numbers repeat after a
-   * restore, so it fails unless this process has read or written the id in the present epoch.
+   * Submits a change that is fenced only by its sequence number or revision. These numbers can repeat after a restore, so the change then fails unless this process has read or written the id in the current epoch.
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
@@ -93,7 +89,7 @@ final class ChangeSender {
   }
 
   /**
-   * Submits an open or a write of events, which shares a command with the rest of its burst.
+   * Submits an {@code Open} or an {@code Append}, which is batched with the rest of its burst.
    *
    * @param isSuccessor see {@link #submitSuccessor}
    * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}
@@ -103,7 +99,7 @@ final class ChangeSender {
     return submit(PendingChange.Kind.EVENTS, id, 0, 0, isSuccessor, steps, afterBurst);
   }
 
-  /** Completes when the changes that are in a lane now have succeeded or failed. */
+  /** Completes when the id's currently pending changes of this kind have succeeded or failed. */
   synchronized CompletableFuture<?> afterChanges(PendingChange.Kind kind, String id) {
     PendingChange last = queue.lastOf(PendingChange.Lane.of(kind, id));
     return last == null
@@ -123,7 +119,7 @@ final class ChangeSender {
     boolean startsTicking;
     boolean hasEnough;
     synchronized (this) {
-      GroupEpoch epoch = link.epoch(); // first, so that the count is above its first count
+      GroupEpoch epoch = link.epoch(); // read first, so that count > epoch.firstCount()
       long count = link.nextCount(); // under the lock, so that counts grow within a lane
       change = new PendingChange(kind, id, epoch, snapshotBytes, value -> steps.make(count, value));
       JournalRequestException refusal =
@@ -187,10 +183,10 @@ final class ChangeSender {
           "Snapshots of %d bytes are waiting in this process. Try again later."
               .formatted(queue.snapshotBytes()));
     }
-    // A failed write stops its entity and a failed snapshot does not, so snapshots give way first.
+    // Snapshots get the lower limit, because only a failed event write stops the entity.
     boolean isSnapshot = change.kind == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
-    // Queries wait for a close, and there is only one at a time.
+    // A Close is exempt from the limit: queries wait for it, and only one is pending at a time.
     boolean isClose = change.kind == PendingChange.Kind.CLOCK;
     if (!isClose && !queue.isEmpty() && queue.bytes() + bytes > limit) {
       return ChangeFailures.of(
@@ -243,7 +239,7 @@ final class ChangeSender {
     }
   }
 
-  /** Whether the command begins with a close. No clock may move before an import has its locks. */
+  /** Returns whether to prepend a {@code Close} that advances the partition to the {@link SeenClock}. Lock changes get none, because no clock may advance until an import has locked all partitions. */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
         && operations.get(0).length + CLOSE_BYTES <= maxOperationBytes()
@@ -253,11 +249,11 @@ final class ChangeSender {
   /**
    * A command in flight.
    *
-   * @param operations the number of its changes, plus one if it begins with a close
+   * @param operations the number of changes, plus one if the command begins with a {@code Close}
    */
   private record Sent(List<PendingChange> changes, int operations, GroupEpoch epoch, long micros) {}
 
-  /** Without {@code sends}, the caller's loop sends the next command, and the stack stays flat. */
+  /** Handles a command's outcome. If {@code sends} is false, the caller's loop sends the next command, which avoids recursion. */
   private void settle(Sent sent, Outcome outcome, boolean sends) {
     List<PendingChange> batch = sent.changes;
     GroupEpoch epoch = sent.epoch;
@@ -349,7 +345,7 @@ final class ChangeSender {
         || (kind == PendingChange.Kind.EVENTS && !settings.fenceByRecovery());
   }
 
-  /** Ends a change whose command had no results, unless another attempt can help. */
+  /** Fails a change whose command returned no results, or returns false if it should be retried. */
   private boolean refused(PendingChange change, Outcome outcome, List<Runnable> completions) {
     if (!outcome.isAnswered() && GroupLink.retries(Refusal.of(outcome))) {
       change.mayBeDone |= outcome.mayBeDone();

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Waits for a partition to reach a condition. The result is false if the time is over first. */
+/** Polls a partition until it reaches a condition. The result is false after a timeout. */
 public final class ConditionWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -27,21 +27,21 @@ public final class ConditionWait {
     this.isReached = isReached;
   }
 
-  /** A large deletion is confirmed before its keys are removed. */
+  /** Waits until the keys of deleted events are removed. A large deletion is confirmed before that. */
   public static CompletionStage<Boolean> forRemovals(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {
     return new ConditionWait(
             system, partition, all -> all.stream().noneMatch(PartitionCondition::isRemoving))
-        .look(timeout);
+        .poll(timeout);
   }
 
-  /** A new partition is ready a moment before it changes to version 2 of its state machine. */
+  /** Waits for state machine version 2, to which a new partition switches soon after it is ready. */
   public static CompletionStage<Boolean> forVersion2(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {
-    return new ConditionWait(system, partition, all -> !all.isEmpty()).look(timeout);
+    return new ConditionWait(system, partition, all -> !all.isEmpty()).poll(timeout);
   }
 
-  private CompletionStage<Boolean> look(Duration left) {
+  private CompletionStage<Boolean> poll(Duration left) {
     var unused =
         partition
             .condition()
@@ -52,7 +52,7 @@ public final class ConditionWait {
                   } else if (isReached.test(page.items())) {
                     result.complete(true);
                   } else if (left.isNegative()
-                      || !scheduler.schedule(PAUSE, () -> look(left.minus(PAUSE)))) {
+                      || !scheduler.schedule(PAUSE, () -> poll(left.minus(PAUSE)))) {
                     result.complete(false);
                   }
                 });

@@ -6,11 +6,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The client's view of the group during one epoch, and what it has seen there. Log indexes repeat
- * in the next epoch, so the client then starts again with a new instance. Thread-safe.
+ * The client's state for one epoch of the group. Log indexes can repeat in the next epoch, so the client creates a new instance for each epoch. Thread-safe.
  */
 final class GroupEpoch {
-  /** An entity whose id is forgotten fails at its next write, and recovers. */
+  /** The maximum size of {@link #known}. An evicted entity fails at its next write, and recovers. */
   private static final int MAX_KNOWN = 100_000;
 
   private final EpochBinding binding;
@@ -21,7 +20,7 @@ final class GroupEpoch {
   private final Set<PendingChange.Lane> known = new LinkedHashSet<>();
 
   /**
-   * @param number 0 for the epoch that serves the first request
+   * @param number the epoch, or 0 to adopt the epoch in which the first request is served
    */
   GroupEpoch(long number, long firstCount) {
     this.binding = new EpochBinding(number);
@@ -32,17 +31,17 @@ final class GroupEpoch {
     return binding;
   }
 
-  /** The epoch, or 0 until a request was served. */
+  /** Returns the epoch, or 0 until a request has been served. */
   long number() {
     return binding.epoch();
   }
 
-  /** The client's count when this epoch replaced another one, or 0 if it is the first. */
+  /** Returns the client's request count at the switch to this epoch, or 0 for its first epoch. */
   long firstCount() {
     return firstCount;
   }
 
-  /** Notes that this process has read or written the present state of an id. */
+  /** Records that this process has read or written the id in this epoch. */
   void know(PendingChange.Lane lane) {
     if (firstCount == 0) {
       return;
@@ -56,7 +55,7 @@ final class GroupEpoch {
     }
   }
 
-  /** Whether this process may know the id only from an earlier epoch. */
+  /** Returns whether this process's view of the id may come from an earlier epoch. */
   boolean mayBeOutdated(PendingChange.Lane lane) {
     synchronized (known) {
       return firstCount != 0 && !known.contains(lane);

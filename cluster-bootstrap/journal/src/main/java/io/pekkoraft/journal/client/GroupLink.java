@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the reads and the writes of a client share: the epoch, the count and the clocks. */
+/** The state that a client's reads and writes share: the epoch, the request counter and the clocks. */
 final class GroupLink {
   /** The pause before a request is sent again. */
   static final Duration RETRY_AFTER = Duration.ofMillis(50);
@@ -54,14 +54,14 @@ final class GroupLink {
     return group;
   }
 
-  /** The route has left this epoch, so later requests go to the new one. */
+  /** Switches to the route's current epoch, unless the given epoch was already replaced. */
   synchronized void leave(GroupEpoch over) {
     if (over.equals(epoch)) {
       epoch = new GroupEpoch(group.epoch(), nextCount());
     }
   }
 
-  /** Whether a request is worth sending again. Each may be, and the route has other members. */
+  /** Returns whether to retry. All requests are idempotent, and the route can try other members. */
   static boolean retries(Refusal cause) {
     return RetryPolicy.IDEMPOTENT.retries(cause, true);
   }
@@ -97,7 +97,7 @@ final class GroupLink {
     var unused = scheduler.sleep(delay).thenAccept(slept -> (slept ? task : ended).run());
   }
 
-  /** Runs a task on another stack, so that answers which are there at once cannot overflow it. */
+  /** Runs a task asynchronously, so that a chain of immediate answers cannot overflow the stack. */
   void execute(Runnable task) {
     scheduler.execute(task);
   }

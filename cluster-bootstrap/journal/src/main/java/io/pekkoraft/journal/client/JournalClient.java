@@ -41,14 +41,13 @@ public interface JournalClient extends AutoCloseable {
 
   /**
    * Makes this process the only writer of an id, and returns its highest sequence number, or 0. An
-   * earlier write is either included in that number or refused. The open that is last in the log
-   * wins, so a delayed one of another process can take the id away again.
+   * earlier write is either included in that number or refused. The last open request in the log wins, so a delayed request from another process can take the ownership away again.
    */
   default CompletionStage<Long> open(String persistenceId) {
     return open(persistenceId, Runnable::run);
   }
 
-  /** The same within a burst; see {@link #write(String, long, List, Executor)}. */
+  /** Like {@link #open(String)}, but batched; see {@link #write(String, long, List, Executor)}. */
   CompletionStage<Long> open(String persistenceId, Executor afterBurst);
 
   /**
@@ -63,8 +62,7 @@ public interface JournalClient extends AutoCloseable {
   }
 
   /**
-   * The same for a caller that may have further requests at hand. They then share one command,
-   * instead of waiting for the answer to the first.
+   * Like {@link #write(String, long, List)}, for a caller that may be about to make further requests. The requests of such a burst share one command.
    *
    * @param afterBurst runs a task when the caller has made those requests
    */
@@ -101,7 +99,7 @@ public interface JournalClient extends AutoCloseable {
    *
    * @param revision the stored revision plus one. An id without a state takes any positive one,
    *     unless the client has seen the epoch change
-   * @param tag the empty text for none
+   * @param tag the tag, or an empty string
    */
   CompletionStage<Void> upsertState(
       String persistenceId, long revision, SerializedValue value, String tag);
@@ -137,8 +135,7 @@ public interface JournalClient extends AutoCloseable {
 
   /**
    * Waits until an entry after {@code index} may have written to a topic, or the group is in
-   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waits share one
-   * request to the group.
+   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waiting callers share one request to the group.
    *
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
    *     you no longer wait
@@ -146,15 +143,14 @@ public interface JournalClient extends AutoCloseable {
   CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch);
 
   /**
-   * Makes sure that all later stamps of the partition lie after this one. A read with {@link
-   * #seenSoFar} then includes all items up to it. Calls share their commands.
+   * Advances the partition's clock so that all future stamps exceed the given one. A read with {@link #seenSoFar} then includes all items up to that stamp. Concurrent calls share a command.
    */
   CompletableFuture<Void> passStamp(long stamp);
 
-  /** Sends an operation of an import or an export. Those with the same id keep their order. */
+  /** Sends an import or export operation. Operations for the same id keep their order. */
   CompletionStage<Void> migrate(MigrationOperation operation);
 
-  /** Asks the partition about itself. The page is empty while it is in version 1. */
+  /** Reads the partition's condition. The page is empty in state machine version 1. */
   CompletionStage<JournalPage<PartitionCondition>> condition();
 
   /** Sends any query. The read is linearizable. */
@@ -166,7 +162,7 @@ public interface JournalClient extends AutoCloseable {
   /** Returns how many changes and reads have failed for a reason. */
   long failures(JournalRequestException.Reason reason);
 
-  /** Fails the unanswered writes and waits, and all later requests. The group is not closed. */
+  /** Fails all pending changes, pending {@link #awaitNews} calls and later requests. Leaves the group open. */
   @Override
   void close();
 }

@@ -7,13 +7,11 @@ import java.util.List;
 /**
  * The settings of a {@link JournalClient}.
  *
- * @param timeout how long a request is retried. A request of several steps has it for each step
- * @param maxCommandBytes the size of the largest command that the group takes
- * @param maxWaitingBytes how many bytes of writes may be unanswered before further ones fail.
- *     Changes of snapshots fail at half of it. The snapshots that are being saved have a second
- *     limit of this size, which the last one may exceed
- * @param commandsInFlight how many commands may be unanswered. Further writes gather meanwhile
- * @param fenceByRecovery whether {@link JournalClient#open} takes an id away from its last writer
+ * @param timeout how long a request, or each step of a multi-step request, is retried
+ * @param maxCommandBytes the size of the largest command that the group accepts
+ * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail. Snapshot changes fail at half of this limit. A new snapshot is also rejected while the snapshots being saved add up to this size
+ * @param commandsInFlight how many commands may be in flight. Further writes are queued
+ * @param fenceByRecovery whether {@link JournalClient#open} fences the id's previous writer
  */
 public record JournalClientSettings(
     Duration timeout,

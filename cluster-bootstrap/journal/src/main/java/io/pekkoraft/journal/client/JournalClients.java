@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A process's clients of all partitions of the journal. Thread-safe. */
+/** The clients of this process, one for each partition of the journal. Thread-safe. */
 public final class JournalClients implements AutoCloseable {
   private final Partitioning partitioning;
   private final List<JournalClient> clients;
@@ -22,8 +22,7 @@ public final class JournalClients implements AutoCloseable {
   /**
    * Creates the clients, which send nothing until they are used.
    *
-   * @param groups the group of each partition, in their order
-   * @param settings those of each client
+   * @param groups the routes to the groups, in partition order
    */
   public JournalClients(
       ActorSystem<?> system,

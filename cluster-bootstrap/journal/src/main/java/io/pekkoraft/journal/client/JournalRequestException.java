@@ -8,7 +8,7 @@ public final class JournalRequestException extends RuntimeException {
   public enum Reason {
     /** The sequence number or the revision does not follow the stored one. */
     CONFLICT,
-    /** Since the entity opened its id, the id was opened again or the journal was restored. */
+    /** The id was opened again, or the journal was restored, after this entity had recovered. */
     FENCED,
     /** An import or an export has locked the journal. */
     LOCKED,

@@ -18,13 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the live queries of a process when their {@link Topic} was written. However many of them
- * wait, one read is outstanding. The group answers it when it has applied the next entry, with the
- * topics that were written since the previous answer. Thread-safe.
+ * Wakes the live queries of a process when their {@link Topic} is written. All waiting queries share one long-polling read. The group answers that read after applying its next entry, and returns the topics written since the previous answer. Thread-safe.
  *
- * <p>No write is missed, because each answer begins where the previous one has ended, and a new
- * wait is first compared with the earlier answers. If a part of that range is unknown, the waits
- * from before its end are woken.
+ * <p>No write is missed: each answer starts at the log index where the previous one ended, and a new waiter is first checked against the earlier answers. If the writes in some index range are unknown, all waiters that may have missed one are woken.
  */
 final class NewsWatch {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
@@ -94,7 +90,7 @@ final class NewsWatch {
     }
   }
 
-  /** Asks for the next writes if anybody waits. */
+  /** Requests the next writes if any query is waiting. */
   private void round() {
     if (link.isClosed()) {
       close();
@@ -111,7 +107,7 @@ final class NewsWatch {
       }
     }
     long soon = link.deadlineAfter(AFTER_FAILURE);
-    // A member of 0.3.0 does not know the first query. Its answer to the second wakes everybody.
+    // A 0.3.0 member rejects WritesAfter. Its answer to the fallback query wakes all waiters.
     var unused =
         reader
             .read(
@@ -127,7 +123,7 @@ final class NewsWatch {
                 });
   }
 
-  /** Returns the waits that are over after a read, which has no page if it has failed. */
+  /** Returns the waiters to wake after a read. The page is null if the read failed. */
   private synchronized List<Wait> ended(GroupEpoch epoch, @Nullable JournalPage<Write> page) {
     GroupEpoch present = link.epoch();
     if (epoch != present) {
@@ -160,7 +156,7 @@ final class NewsWatch {
     return waitsByName.values().stream().flatMap(Set::stream).filter(condition).toList();
   }
 
-  /** In a quiet journal the read times out, and the next one has to follow without a gap. */
+  /** Starts the next read. Only a quick failure delays it, since timeouts are normal in an idle journal. */
   private void afterRead(boolean hasFailedQuickly) {
     if (hasFailedQuickly) {
       link.after(AFTER_FAILURE, this::round, this::close);

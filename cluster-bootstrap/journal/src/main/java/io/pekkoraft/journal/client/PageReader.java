@@ -34,8 +34,7 @@ final class PageReader {
   }
 
   /**
-   * If the epoch is over, a read that names an index fails, because the index has lost its meaning.
-   * Any other read goes on in the new epoch.
+   * Reads a page. If the epoch has ended, a read with a minimum log index fails, because indexes are valid only within one epoch. Any other read is retried in the new epoch.
    */
   <T> CompletableFuture<JournalPage<T>> read(
       GroupEpoch epoch,
@@ -53,7 +52,7 @@ final class PageReader {
     return new Read<>(bytes, bytes, consistency, item).begin(epoch);
   }
 
-  /** Sends {@code forOlder} instead of the query if a member rejects that. */
+  /** Reads a page, and falls back to {@code forOlder} if an older member rejects the query. */
   <T> CompletableFuture<JournalPage<T>> read(
       GroupEpoch epoch,
       PageQuery query,

@@ -24,8 +24,7 @@ final class PendingChange {
   /** The changes in one lane are sent one at a time, which keeps their order. */
   record Lane(Kind kind, String persistenceId) {
     /**
-     * A deletion must not cover a later write, so the two share a lane. So does an import with its
-     * lock.
+     * Returns the lane for a change. Deletions share the lane of events, so that they cannot delete a later write. Lock changes share it too, which keeps them in order with the import.
      */
     static Lane of(Kind kind, String persistenceId) {
       return new Lane(
@@ -59,7 +58,7 @@ final class PendingChange {
   /** The next change in the same lane. */
   @Nullable PendingChange successor;
 
-  /** {@code steps} makes an operation from the value of a {@code CONTINUE}. */
+  /** {@code steps} creates the next operation from the value of a {@code CONTINUE} result. */
   PendingChange(
       Kind kind,
       String id,
@@ -86,7 +85,7 @@ final class PendingChange {
     deadline = newDeadline;
   }
 
-  /** Lets go of the data, because an ended change can stay in its lane behind a slow one. */
+  /** Releases the payload, because an ended change can stay in its lane behind a slow one. */
   void end() {
     hasEnded = true;
     operation = new byte[0];

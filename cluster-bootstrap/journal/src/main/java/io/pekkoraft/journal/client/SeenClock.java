@@ -6,14 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest time that a process has seen in any partition of the journal. With several partitions,
- * each command first moves its partition's clock there. So a write has a higher stamp than all that
- * its process has written or read before, whatever the nodes' clocks say. Thread-safe.
+ * The latest clock value that this process has seen in any partition. With several partitions, each command first advances its partition's clock to this value. So a write gets a higher stamp than everything that its process has written or read before, regardless of clock skew. Thread-safe.
  */
 final class SeenClock {
   private static final Logger LOG = LoggerFactory.getLogger(SeenClock.class);
 
-  /** Longer than the stamps lag after an outage. */
+  /** The delay before a warning. Stamps lag briefly after an outage, which should not cause one. */
   private static final long WARN_AFTER_MICROS = TimeUnit.SECONDS.toMicros(20);
 
   private static final long WARN_EVERY_MICROS = TimeUnit.MINUTES.toMicros(10);
@@ -43,10 +41,10 @@ final class SeenClock {
   }
 
   /**
-   * A partition has answered a command with its clock.
+   * Records the clock value in a partition's answer, and warns if this node's time stays ahead of it.
    *
-   * @param clock 0 from version 1 of the state machine
-   * @param proposed the time of day in that command
+   * @param clock the partition's clock, or 0 in state machine version 1
+   * @param proposed the time of day that this node sent in the command
    */
   void answered(long clock, long proposed) {
     saw(clock);

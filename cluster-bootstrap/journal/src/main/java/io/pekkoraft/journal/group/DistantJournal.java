@@ -50,7 +50,7 @@ final class DistantJournal {
     this.placementGroup = placementGroup;
   }
 
-  /** Entities need a leader with a majority, and so does a linearizable read. */
+  /** Checks the health with a linearizable read, which needs a leader and a majority as entities do. */
   CompletionStage<RaftHealth> health() {
     return group
         .readIn(
@@ -81,7 +81,7 @@ final class DistantJournal {
         .thenApply(Optional::orElseThrow);
   }
 
-  /** A placed partition may be on none of the nodes that this process lists. */
+  /** Adds the storage nodes' addresses. With placement, none of the listed nodes may have the partition. */
   private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
     if (placementGroup == null) {
       return CompletableFuture.completedFuture(listed);
@@ -107,7 +107,7 @@ final class DistantJournal {
     return best;
   }
 
-  /** Passes on the address and the groups of each process that answers. */
+  /** Asks each known process for its groups, and calls back with its address and their names. */
   void askForGroups(BiConsumer<String, List<String>> answer) {
     var unused =
         addresses()

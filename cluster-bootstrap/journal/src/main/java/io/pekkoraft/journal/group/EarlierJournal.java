@@ -12,12 +12,12 @@ import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the evidence that a journal has existed, in a process that has none of its data. */
+/** Looks for evidence of an earlier journal when this process starts without journal data. */
 final class EarlierJournal {
 
   private EarlierJournal() {}
 
-  /** Whether the group is a partition of the journal, of any number of them, or places those. */
+  /** Returns whether the group is the journal's placement group or one of its partitions, for any partition count. */
   static boolean isPart(String journal, String group) {
     return group.equals(journal)
         || PartitionNames.ofGroup(group).whole().equals(journal)
@@ -25,8 +25,7 @@ final class EarlierJournal {
   }
 
   /**
-   * Names one of the journal's backups in the directory of the schedule, or else what cannot be
-   * read there and could be one. Empty if there is neither. Blocks.
+   * Searches the directory of scheduled backups, and returns a description of a backup of the journal. If none is found, describes an unreadable entry that could be one, or returns an empty string. Blocks.
    */
   static String backup(Config config, String journal) {
     BackupSchedule.Settings schedule = BackupSchedule.Settings.of(config);

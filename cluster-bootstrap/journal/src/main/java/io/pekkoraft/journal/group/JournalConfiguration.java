@@ -35,7 +35,7 @@ public record JournalConfiguration(
   private static final long MIB = 1 << 20;
 
   /**
-   * @param loader has to find RocksDB if this process stores the journal
+   * @param loader the class loader, which must provide RocksDB if this process stores the journal
    * @throws OperatorException naming the key that is wrong, or the library that is missing or too
    *     old
    */

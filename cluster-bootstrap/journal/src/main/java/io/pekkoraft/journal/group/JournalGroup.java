@@ -38,7 +38,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated journal as a whole: its partitions, and this process's clients of them. */
+/** The system service of the replicated journal. It owns the partitions and this process's clients. */
 public final class JournalGroup implements SystemService {
   private final ProcessContext here;
   private final LocalGroups localGroups;
@@ -180,7 +180,7 @@ public final class JournalGroup implements SystemService {
     return placement.table();
   }
 
-  /** Without placement, the process reports the members of the partitions like any others. */
+  /** Without placement, this omits unready local members, which the general health check reports. */
   @Override
   public CompletionStage<RaftHealth> health() {
     if (awaited != null && placement != null && placement.isBeingAdded(awaited)) {
@@ -277,7 +277,7 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    ? readiness.ofPartitions(true) // an import that resumes waits here
+                    ? readiness.ofPartitions(true) // a resumed import must not wait for itself
                     : CompletableFuture.completedFuture(own));
   }
 

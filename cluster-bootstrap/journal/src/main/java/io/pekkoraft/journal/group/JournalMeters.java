@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** The meters of the replicated journal, besides those that it has like any group. */
+/** Registers the journal's own meters, in addition to those that every group has. */
 final class JournalMeters {
   private JournalMeters() {}
 
@@ -58,7 +58,7 @@ final class JournalMeters {
         agent::movesGivenUp);
   }
 
-  /** The store's commits share files through hard links, and each of those counts once. */
+  /** Returns the size of a store. Files that its commits share through hard links count once. */
   static double size(Path directory) {
     Map<Object, Long> sizes = new HashMap<>();
     try {

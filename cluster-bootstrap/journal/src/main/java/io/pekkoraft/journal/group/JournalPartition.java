@@ -51,12 +51,10 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group of the replicated journal, with this process's member, its store, and the way to the
- * group. A member's process uses its own member while that can serve. Any other process, and a
- * witness, asks the members of the others. With placement, the member comes and goes.
+ * One partition of the replicated journal: the local member, its store, and the route to the group. Requests go to the local member while it can serve them. A witness, or a process without a member, uses remote members. With placement, the local member is started and deleted as replicas move.
  */
 public final class JournalPartition implements SystemGroup, LocalReplica {
-  /** A step of a purge waits so long for its commit, and for a backup that uses the old files. */
+  /** How long a purge step waits for its commit, and for a backup that uses the old files. */
   private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
 
   /** The copy of the partition in this process. A witness never opens its store. */
@@ -106,7 +104,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return "the group of the replicated journal (pekko-raft.journal.group)";
   }
 
-  /** Entities in processes without a member write to it. */
+  /** Remote clients are allowed, because entities also run in processes without a member. */
   @Override
   public boolean isWithheld() {
     return false;
@@ -154,7 +152,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return CompletableFuture.completedFuture(Done.done());
   }
 
-  /** Returns what the journal's clients send their requests to. They keep it for good. */
+  /** Returns the route for the journal's clients. It is never replaced. */
   GroupRoute group() {
     GroupRoute present = route;
     return present == null ? startOnce() : present;
@@ -173,7 +171,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   }
 
   /**
-   * Has this process's member write a command that changes nothing. Returns its index, or else 0.
+   * Proposes a no-op command through the local member. Returns its log index, or 0 on failure.
    */
   public CompletionStage<Long> writeNothing(Duration timeout) {
     LocalMember member = hosted();
@@ -185,7 +183,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                 outcome -> outcome instanceof Outcome.Committed committed ? committed.index() : 0L);
   }
 
-  /** Returns how a process without a member sees the group. */
+  /** Returns the view of the group for a process without a member. */
   DistantJournal fromOutside() {
     String placementGroup =
         isPlaced() && groups.data() == null
@@ -204,7 +202,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return data != null && data.owner().witness();
   }
 
-  /** Removes from this process's store and snapshots all that was deleted before this call. */
+  /** Removes all data that was deleted before this call from the local store and snapshots. */
   public CompletionStage<Done> purge(Duration timeout) {
     Hosted present = hosted;
     if (present == null || isWitness()) {
@@ -212,13 +210,13 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     }
     LocalMember member = present.member();
     MemberStore store = present.store();
-    // No other member may answer in its place.
+    // This client bypasses the route, because only the local member may answer.
     JournalClient ofMember =
         new BatchingJournalClient(here.system(), EpochRoute.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
     byte[] emptyBatch = StoreCommits.emptyBatch();
-    // Old files take their room for as long as a commit or a snapshot has links to them.
+    // Old files use disk space for as long as a commit or a snapshot links to them.
     OrderedStore.Committer committer =
         () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
@@ -240,13 +238,13 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
-  /** Reads all files of this process's store. Its member reports and repairs any damage. */
+  /** Reads all files of the local store. The member reports and repairs any damage. */
   CompletionStage<?> verifyStore() {
     Hosted present = hosted;
     if (present == null) {
       return CompletableFuture.completedFuture(Done.done());
     }
-    // A member looks for damage after each request, and a quiet one would not get any.
+    // A member checks for damage only after a request, so send one in case it is idle.
     byte[] query = new PageQuery.LastStamp().encode();
     return present
         .store()
@@ -285,19 +283,19 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     here.system().classicSystem().registerOnTermination(this::closeStore);
     NodeObservers.startsEarly(here.system(), name());
     if (isPlaced()) {
-      startDuties();
+      startPeriodicTasks();
       boolean isHeld = Objects.requireNonNull(awaited).held().contains(name);
-      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // without the table
+      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // needs no placement table
     }
     LocalMember member = host(UnaryOperator.identity());
     if (data.owner().witness()) {
       return null;
     }
-    startDuties();
+    startPeriodicTasks();
     return member;
   }
 
-  private void startDuties() {
+  private void startPeriodicTasks() {
     DiskSpace disk = Objects.requireNonNull(groups.diskSpace());
     new StoreCommits(here, disk, this::hosted).start(settings.commitEvery());
     new VoterReporter(here, disk, this::hosted).start();
@@ -330,7 +328,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     }
   }
 
-  /** The placement reports the health of a member that comes and goes. */
+  /** With placement, {@link PlacementGroup} reports the health of the local member instead. */
   @Override
   public boolean decidesReadiness() {
     return !isPlaced();

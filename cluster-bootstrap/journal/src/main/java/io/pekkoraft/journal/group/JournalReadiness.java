@@ -19,13 +19,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether the journal is ready in this process, for the health check and for {@code
+ * Determines whether the journal is ready in this process, for the health check and for {@code
  * whenReady}. Safe to use from any thread. The journal is ready if all of this holds:
  *
  * <ul>
  *   <li>Each replica that this node should have is ready.
- *   <li>Each partition has answered once since the start, and at least one works now. The failure
- *       of a partition that is stored elsewhere would otherwise make all nodes unready.
+ *   <li>Each partition has answered once since the start, and at least one works now. If all had to work, one failed partition would make every node unready.
  *   <li>No partition is locked by an import.
  * </ul>
  */
@@ -39,7 +38,7 @@ final class JournalReadiness {
   private final List<JournalPartition> partitions;
   private final @Nullable PlacementGroup placement;
 
-  /** The last answer of each partition. A busy member may answer too late for one check. */
+  /** The last known lock mode of each partition, kept because a busy member may miss a check. */
   private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
 
   /**
@@ -63,7 +62,7 @@ final class JournalReadiness {
         .thenApply(JournalReadiness::worst);
   }
 
-  /** Returns the rest of the health, which matters once the replicas are ready. */
+  /** Checks the partitions' availability and locks. Call it once the local replicas are ready. */
   CompletionStage<RaftHealth> ofPartitions(boolean ignoresImport) {
     return ofEach(this::ask).thenApply(answers -> judge(answers, ignoresImport));
   }
@@ -96,7 +95,7 @@ final class JournalReadiness {
             health ->
                 health.ready()
                     ? own.read(LOCK, ReadConsistency.local(), DistantJournal.TIMEOUT)
-                        .thenApply(lock -> noted(partition, lock, health))
+                        .thenApply(lock -> recordLock(partition, lock, health))
                     : askOthers(partition));
   }
 
@@ -105,10 +104,10 @@ final class JournalReadiness {
         .group()
         .readIn(EpochBinding.NONE, LOCK, ReadConsistency.linearizable(), DistantJournal.TIMEOUT)
         .thenCombine(
-            partition.fromOutside().health(), (lock, health) -> noted(partition, lock, health));
+            partition.fromOutside().health(), (lock, health) -> recordLock(partition, lock, health));
   }
 
-  private RaftHealth noted(JournalPartition partition, ReadOutcome lock, RaftHealth health) {
+  private RaftHealth recordLock(JournalPartition partition, ReadOutcome lock, RaftHealth health) {
     if (lock instanceof ReadOutcome.Answered answered) {
       var page = JournalPage.decode(answered.answer(), MigrationLock::read, answered.index(), 0);
       locks.put(partition.name(), page.items().get(0).mode());

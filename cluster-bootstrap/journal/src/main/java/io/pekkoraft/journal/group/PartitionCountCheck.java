@@ -18,20 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the number of the journal's partitions as it was at the first start. Groups of another
- * number have other names. They cannot form, because that takes all listed members, and a member
- * that has the journal refuses to start with them.
+ * Detects a partition count that differs from that of the journal's first start. The count is part of the group names, so a wrong count refers to other groups. Those groups cannot form: formation needs all listed nodes, and a node with journal data refuses to start with a wrong count.
  */
 final class PartitionCountCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCountCheck.class);
 
-  /** The longest wait for the journal before the other processes are asked what they run. */
+  /** The longest wait for the journal before the other processes are asked for their groups. */
   private static final Duration ASK_AFTER = Duration.ofSeconds(10);
 
   private PartitionCountCheck() {}
 
   /**
-   * @throws OperatorException if a group in the data directory shows another number
+   * @throws OperatorException if a group in the data directory has a different partition count
    */
   static void requireSame(Partitioning configured, List<String> heldGroups) {
     OptionalInt stored = configured.otherCountIn(heldGroups);
@@ -41,7 +39,7 @@ final class PartitionCountCheck {
     }
   }
 
-  /** Returns {@code ready}, with a better failure if another process runs another number. */
+  /** Returns {@code ready}, with a more specific failure if another process has a different count. */
   static CompletionStage<Done> explain(
       ActorSystem<?> system,
       Partitioning configured,

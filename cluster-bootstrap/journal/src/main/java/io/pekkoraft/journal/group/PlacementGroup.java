@@ -86,7 +86,7 @@ final class PlacementGroup implements SystemGroup {
     this.hadTable = held.contains(name());
   }
 
-  /** Without placement, the listed members would form the partitions that have left them again. */
+  /** Rejects turning placement off, because the listed nodes would then re-create the partitions that have moved away. */
   static void requireNeverUsed(String journal, List<String> held) {
     if (held.contains(PartitionNames.placementGroupOf(journal))) {
       throw OperatorException.configuration(
@@ -106,7 +106,7 @@ final class PlacementGroup implements SystemGroup {
     return "the group that places the journal's partitions (" + PlacementSettings.REPLICAS + ")";
   }
 
-  /** A process without a member can retire nodes too. */
+  /** Remote clients are allowed, so that a process without a member can retire nodes too. */
   @Override
   public boolean isWithheld() {
     return false;
@@ -117,13 +117,13 @@ final class PlacementGroup implements SystemGroup {
     return true;
   }
 
-  /** Entities do not need this group, so {@link #healthOfReplicas} asks less of its member. */
+  /** Entities do not need this group, so {@link #healthOfReplicas} applies a weaker check. */
   @Override
   public boolean decidesReadiness() {
     return false;
   }
 
-  /** Whether a new version adds the whole journal to this process. */
+  /** Returns whether a new version of the application is adding the journal to this node. */
   boolean isBeingAdded(AwaitedGroups awaited) {
     LocalMember member = groups.byName().get(name());
     return !hasData && member != null && awaited.isBeingAdded(member, groups);
@@ -166,7 +166,7 @@ final class PlacementGroup implements SystemGroup {
     return member;
   }
 
-  /** Refuses the removal if the node would stay a member of a partition that is elsewhere. */
+  /** Refuses to remove a node that is a member of a partition which this process does not host. */
   CompletionStage<MembershipReport> guardRemoval(
       NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
     if (groups.data() == null || id.equals(here.configuration().id())) {
@@ -187,8 +187,7 @@ final class PlacementGroup implements SystemGroup {
   }
 
   /**
-   * Waits until the copies that have just moved away are deleted. Such a copy would count as stored
-   * here, but could change no members.
+   * Waits until the local replicas that have just moved away are deleted. Such a replica would count as hosted here, but could not change its group's membership.
    */
   private CompletionStage<Done> afterDeletions(Duration longest) {
     CompletableFuture<Done> over =
@@ -255,15 +254,14 @@ final class PlacementGroup implements SystemGroup {
     return member
         .status()
         .thenCompose(
-            status -> JournalReadiness.ofMember(name(), hasPlace(member, status) ? null : member))
+            status -> JournalReadiness.ofMember(name(), isEstablished(member, status) ? null : member))
         .thenCombine(present.health(hadTable), RaftHealth::and);
   }
 
   /**
-   * The member need not have a leader, since a lost zone can cost this group its majority while all
-   * partitions work. But after a lost disk it has to vote again before the next disk is replaced.
+   * Returns whether the local member is an established member of the placement group. No leader is required, since losing a zone can cost this group its majority while all partitions work. But a member that has lost its disk must be able to vote again before the next disk is replaced.
    */
-  private boolean hasPlace(LocalMember member, RaftStatus status) {
+  private boolean isEstablished(LocalMember member, RaftStatus status) {
     if (hasData && !hadTable && member.epoch() == 0) {
       return true; // the group forms only at the end of the rolling restart that turns placement on
     }

@@ -8,24 +8,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether one projection gets on. Safe to use from any thread. */
+/** Tracks the progress and the failures of one projection. Thread-safe. */
 public final class ProjectionProgress {
 
-  /** A single failure with its restart, or a slow envelope, is no problem yet. */
+  /** Long enough that a single restart or a slow envelope does not count as stuck. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
-  /** A projection that gets no envelope for so long after its restart has recovered too. */
+  /** A restarted projection counts as recovered if it receives no envelope for this long. */
   private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** A projection that catches up gets its next envelope sooner than this. */
+  /** A projection counts as caught up if it receives no further envelope for this long. */
   private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final TimeAndChance time;
 
-  /** The envelope that the handler has, has failed at, or has finished last. */
+  /** The latest envelope, which may be in progress, failed or finished. */
   private @Nullable Supplier<EnvelopePlace> envelope;
 
-  /** The revision of the stored offset from which the projection has come to its envelope. */
+  /** The revision of the stored offset from which the projection reached the latest envelope. */
   private long revision;
 
   private boolean isUnfinished;
@@ -42,7 +42,7 @@ public final class ProjectionProgress {
     this.time = time;
   }
 
-  /** A run has begun. It may outlive its actor, because a handler cannot be interrupted. */
+  /** Registers a run. It may outlive its actor, because a handler cannot be interrupted. */
   public synchronized void runsUntil(CompletionStage<?> ended) {
     runsEnded = CompletableFuture.allOf(runsEnded, ended.toCompletableFuture());
   }
@@ -57,7 +57,7 @@ public final class ProjectionProgress {
     idleSinceNanos = time.monotonicNanos();
   }
 
-  /** A run begins at this revision of the stored offset. */
+  /** Records that a run starts from this revision of the stored offset. */
   public synchronized void loaded(long stored) {
     if (!comesFrom(stored)) {
       envelope = null;
@@ -66,19 +66,19 @@ public final class ProjectionProgress {
     revision = stored;
   }
 
-  /** This revision was stored by the projection itself, or has not changed its offset. */
+  /** Records a revision that the projection stored itself, or that left the offset unchanged. */
   public synchronized void saved(long stored) {
     if (comesFrom(stored - 1)) {
       revision = stored;
     }
   }
 
-  /** Whether all envelopes between this revision's offset and the present one were handled. */
+  /** Returns whether all envelopes between this revision's offset and the latest envelope were handled. */
   public synchronized boolean comesFrom(long stored) {
     return revision == stored;
   }
 
-  /** The handler is given an envelope, or the source cannot read it. */
+  /** Records an envelope that is passed to the handler, or that the source cannot read. */
   public synchronized void reached(Supplier<EnvelopePlace> next) {
     busy();
     envelope = next;
@@ -93,20 +93,20 @@ public final class ProjectionProgress {
     }
   }
 
-  /** The projection is paused or has stopped. An envelope that it has failed at can be skipped. */
+  /** Records a pause or a stop. A failed envelope is remembered, so that it can still be skipped. */
   public synchronized void halted() {
     isRunning = false;
     stalledSinceNanos = null;
     idleSinceNanos = null;
   }
 
-  /** The projection has left its place, because it was stopped or given another offset. */
+  /** Forgets the latest envelope, because the projection was stopped or given another offset. */
   public synchronized void forget() {
     clear();
     envelope = null;
   }
 
-  /** The handler has finished an envelope. */
+  /** Records that the handler has finished an envelope. */
   public synchronized void clear() {
     isUnfinished = false;
     finishedNanos = time.monotonicNanos();
@@ -127,13 +127,13 @@ public final class ProjectionProgress {
     }
   }
 
-  /** Returns what the projection has failed with, unless it has advanced since. */
+  /** Returns the latest failure, unless the projection has advanced since. */
   public synchronized Optional<Throwable> failure() {
     forgetIfIdle();
     return Optional.ofNullable(cause);
   }
 
-  /** Whether it has failed at its present envelope, or has not advanced for long. */
+  /** Returns whether the projection has failed on its current envelope, or has stalled for too long. */
   public synchronized boolean isStuck() {
     return (failure().isPresent() && isUnfinished) || stalled().compareTo(STUCK_AFTER) >= 0;
   }
@@ -144,7 +144,7 @@ public final class ProjectionProgress {
         : Optional.empty();
   }
 
-  /** Returns the age of the envelope that the projection is at; empty if that is unknown. */
+  /** Returns the age of the current envelope; empty if the age is unknown. */
   public synchronized Optional<Duration> lag() {
     if (!getsEnvelopes()) {
       return Optional.empty();
@@ -161,8 +161,7 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Like {@link #lag}, but empty only if the projection gets no envelopes. An envelope without a
-   * creation time is at least as old as the time that was spent on it.
+   * Like {@link #lag}, but uses the processing time as a lower bound if the envelope has no creation time. Empty only if the projection cannot receive envelopes.
    */
   synchronized Optional<Duration> leastLag() {
     return getsEnvelopes() ? Optional.of(lag().orElseGet(this::stalled)) : Optional.empty();
@@ -184,8 +183,7 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Continues a sentence about the projection; empty unless it is stuck. It names no entity,
-   * because every status page shows it.
+   * Returns why the projection is stuck, as text to follow its name, or an empty string. The text contains no entity id, because every status page shows it.
    */
   synchronized String trouble() {
     Duration stalled = stalled();

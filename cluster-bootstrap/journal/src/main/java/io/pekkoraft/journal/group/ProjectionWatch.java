@@ -15,8 +15,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * Shows this process's projections in the meters and in {@code raft why}. It names no type of Pekko
- * Projections, which is optional. Safe to use from any thread.
+ * Reports this process's projections in the meters and in {@code raft why}. This class uses no types of Pekko Projections, which is an optional dependency. Thread-safe.
  */
 public final class ProjectionWatch implements Extension {
   private static final ExtensionId<ProjectionWatch> ID =
@@ -95,7 +94,7 @@ public final class ProjectionWatch implements Extension {
         progress::failures);
   }
 
-  /** Describes a projection that is stuck, and counts any others; empty if none is. */
+  /** Describes the first stuck projection and counts the others; empty if none is stuck. */
   synchronized String remark() {
     List<String> stuck = new ArrayList<>();
     projections.forEach(

@@ -8,10 +8,9 @@ import org.apache.pekko.Done;
 /** A projection whose actor runs in this process. Safe to use from any thread. */
 public interface RunningProjection {
   /**
-   * Stops the projection, makes a change of its stored offset, and starts it again. If the handler
-   * does not finish its envelope within {@code patience}, the change is made meanwhile.
+   * Stops the projection, changes its stored offset, and restarts it. If the handler does not finish its envelope within {@code patience}, the change is made without waiting further.
    *
-   * @param moves whether the change leaves the envelope behind that the projection is at
+   * @param moves whether the change moves the projection away from its current envelope
    * @return the result of the change. It never completes if the actor has stopped already
    */
   CompletionStage<Done> whileStopped(

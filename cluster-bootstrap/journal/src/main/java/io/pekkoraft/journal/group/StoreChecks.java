@@ -10,12 +10,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the files of this node's stores every day, one store after the other. Old events are
- * seldom read, so their damage could otherwise stay hidden until another copy has some too.
+ * seldom read, so corruption could otherwise go unnoticed until another replica is damaged too.
  */
 final class StoreChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
 
-  /** Late enough to spare a start, and early enough for a process that is restarted daily. */
+  /** Late enough not to slow down startup, and early enough for a process that restarts daily. */
   private static final Duration FIRST_AFTER = Duration.ofHours(1);
 
   private static final Duration EVERY = Duration.ofDays(1);

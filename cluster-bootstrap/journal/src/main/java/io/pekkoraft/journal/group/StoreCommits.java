@@ -11,23 +11,21 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Commits a partition's store although its log is not full. The last commit keeps the files that
- * RocksDB has replaced since. They have deleted data, and they can fill the disk, because RocksDB
- * rewrites all files of the same age in one go, even in a journal that takes no writes.
+ * Commits a partition's store periodically and when free disk space shrinks. Files that RocksDB has replaced stay on disk until the next commit. They contain deleted data, and can fill the disk even without writes, because RocksDB rewrites all files of the same age together. Watching the free space avoids having to track those files.
  */
 final class StoreCommits {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** About one of RocksDB's files. */
+  /** The smallest drop in free space that triggers a commit: about the size of one RocksDB file. */
   private static final long LEAST_LOSS_BYTES = 64 << 20;
 
   private final ProcessContext here;
   private final DiskSpace disk;
   private final Supplier<@Nullable LocalMember> hosted;
 
-  /** The most free space since it last caused a commit. */
+  /** The peak free space since the last commit that a drop in free space triggered. */
   private long mostFreeBytes;
 
   StoreCommits(ProcessContext here, DiskSpace disk, Supplier<@Nullable LocalMember> hosted) {
@@ -36,16 +34,16 @@ final class StoreCommits {
     this.hosted = hosted;
   }
 
-  /** Returns a command that changes nothing, but gives the next commit an entry of its own. */
+  /** Returns a no-op command, which gives the store's next commit a new log index. */
   static byte[] emptyBatch() {
     return new JournalBatch(1, 0, 0, 0, List.of()).encode();
   }
 
-  /** Goes on until the actor system ends. */
+  /** Starts the timers, which run until the actor system terminates. */
   void start(Duration interval) {
     Duration every = interval.compareTo(LONGEST_TIMER) < 0 ? interval : LONGEST_TIMER;
     repeat(every, () -> commit(every));
-    repeat(LOOK_EVERY, this::commitIfRoomHasShrunk);
+    repeat(CHECK_INTERVAL, this::commitIfRoomHasShrunk);
   }
 
   private void repeat(Duration every, Runnable task) {
@@ -56,7 +54,7 @@ final class StoreCommits {
                 every, every, task, ExecutionContext.fromExecutor(here.mayBlock()));
   }
 
-  /** Commits when half of the room above a low disk has gone, so old files never make it low. */
+  /** Commits when half of the free space above the low-disk threshold is used up, so that replaced files never make the disk low. */
   private void commitIfRoomHasShrunk() {
     DiskSpace.Reading now = disk.recent();
     mostFreeBytes = Math.max(mostFreeBytes, now.freeBytes());

@@ -24,17 +24,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a partition this node's time of day and whether its disk is low, while its member votes. It
- * does so three times a minute, and as soon as the disk or the epoch changes.
+ * Reports this node's time of day and low-disk flag to a partition, while the local member is a voter. A report is sent three times a minute, and as soon as the flag or the epoch changes.
  */
 final class VoterReporter {
   private static final long PERIOD_MICROS = JournalLimits.LEAD_MICROS / 3;
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** After an outage, stamps lag behind the time of day until most voters have reported. */
+  /** A shorter interval for outages, after which stamps lag until most voters have reported. */
   private static final Duration WHILE_NOT_READY = Duration.ofMillis(100);
 
-  /** Also the pause after an unknown outcome, since many copies would displace other reports. */
+  /** The timeout of a report, and the delay after an unknown outcome. Faster retries could displace the other voters' reports with duplicates. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ProcessContext here;
@@ -52,28 +51,28 @@ final class VoterReporter {
     this.scheduler = ClientScheduler.of(here.system());
   }
 
-  /** Goes on until the actor system ends. */
+  /** Starts reporting, which continues until the actor system terminates. */
   void start() {
     LocalMember member = hosted.get();
     CompletionStage<Duration> pause =
         member == null || member.isReleased()
-            ? CompletableFuture.completedFuture(LOOK_EVERY)
-            : look(member);
+            ? CompletableFuture.completedFuture(CHECK_INTERVAL)
+            : check(member);
     var unused =
         pause
-            .exceptionally(failed -> LOOK_EVERY)
+            .exceptionally(failed -> CHECK_INTERVAL)
             .thenAccept(delay -> scheduler.schedule(delay, this::start));
   }
 
-  private CompletionStage<Duration> look(LocalMember member) {
-    long epoch = member.epoch(); // first, because the next epoch can have a lower version
+  private CompletionStage<Duration> check(LocalMember member) {
+    long epoch = member.epoch(); // read before the status: a new epoch can have a lower version
     return member
         .status()
         .thenComposeAsync(status -> reportIfDue(member, epoch, status), here.mayBlock());
   }
 
   private CompletionStage<Duration> reportIfDue(LocalMember member, long epoch, RaftStatus status) {
-    Duration pause = RaftHealth.of(status).ready() ? LOOK_EVERY : WHILE_NOT_READY;
+    Duration pause = RaftHealth.of(status).ready() ? CHECK_INTERVAL : WHILE_NOT_READY;
     Report report = reportOf(epoch, status);
     if (report == null || !isDue(report)) {
       return CompletableFuture.completedFuture(pause);
@@ -86,7 +85,7 @@ final class VoterReporter {
             outcome -> {
               if (outcome instanceof Outcome.Committed) {
                 confirmed = report;
-                return LOOK_EVERY;
+                return CHECK_INTERVAL;
               }
               return outcome.mayBeDone() ? TIMEOUT : pause;
             });
@@ -111,7 +110,7 @@ final class VoterReporter {
         neededOf(stores, members));
   }
 
-  /** How many of the voters with a store make a majority together with the witnesses. */
+  /** Returns how many voters with a store form a majority together with the witnesses. */
   private static int neededOf(List<NodeId> stores, Configuration members) {
     return IntStream.range(1, stores.size())
         .filter(

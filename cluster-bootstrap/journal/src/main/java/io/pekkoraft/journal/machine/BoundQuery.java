@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * A query with everything that its answer depends on. If the store is a captured view, any thread
  * may answer it.
  *
- * @param condition null in version 1
- * @param cachedHead a copy of the head that the query needs, or null if the store has the latest
- * @param maxKeys how many keys the query looks at
+ * @param condition null in state machine version 1
+ * @param cachedHead a copy of the queried id's cached head, or null to read it from the store
+ * @param maxKeys the maximum number of keys to scan
  */
 record BoundQuery(
     PageQuery query,
@@ -28,7 +28,7 @@ record BoundQuery(
   /** The writes of the last second are almost always still in memory. */
   private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
 
-  /** False for live queries that have caught up, which should not wait behind replays. */
+  /** Returns whether the query may read the disk. Live queries that have caught up count as fast, so that they do not wait behind replays. */
   boolean isSlow() {
     if (query instanceof PageQuery.EventsOf ofId) {
       return cachedHead == null

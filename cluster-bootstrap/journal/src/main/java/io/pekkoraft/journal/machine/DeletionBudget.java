@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.machine;
 
-/** Bounds the work that all deletions of one command do together, so that writes wait briefly. */
+/** Limits the total deletion work of one command, so that writes are not delayed for long. */
 final class DeletionBudget {
   private long left;
 

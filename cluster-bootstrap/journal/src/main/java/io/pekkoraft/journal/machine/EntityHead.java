@@ -3,7 +3,7 @@ package io.pekkoraft.journal.machine;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
 
-/** What the journal knows about a persistence id, besides its events. */
+/** The metadata of a persistence id: its sequence numbers, its owner and its latest write. */
 final class EntityHead {
   /** The highest sequence number that was ever stored, or 0. */
   long highest;
@@ -13,24 +13,24 @@ final class EntityHead {
   /** The boot id of the process that may write, or 0 if any may. */
   long owner;
 
-  /** The count of the owner's latest open or stored write. */
+  /** The request count of the owner's latest {@code Open} or stored write. */
   long ownerCount;
 
-  /** The count of the owner's latest open, or 0 if that was applied by version 1. */
+  /** The request count of the owner's latest {@code Open}, or 0 if state machine version 1 applied it. */
   long openCount;
 
-  /** The generation of the migration lock at that open. */
+  /** The generation of the migration lock at the latest {@code Open}. */
   long openGeneration;
 
-  /** The boot id and the count of the latest stored write, which identify its repetitions. */
+  /** The boot id and the request count of the latest stored write, used to detect duplicates. */
   long writer;
 
   long writerCount;
 
-  /** While there are no events: the number of the latest open in the ring of such heads. */
+  /** For an id without events, the serial number of its latest {@code Open}. {@link EventTable} uses it to expire the head. */
   long emptyOpen;
 
-  /** Whether the store has an older version of this head, or none. */
+  /** Whether this head has changes that are not yet written to the store. */
   boolean dirty;
 
   void disown() {

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The snapshots of entities. For each id it remembers the latest request, so that a late copy of an
- * earlier request of that process neither brings a snapshot back nor deletes a newer one.
+ * Stores the snapshots of entities. The table remembers the latest request for each id, so that a delayed duplicate of an earlier request from the same process cannot restore a deleted snapshot or delete a newer one.
  */
 final class EntitySnapshotTable {
   private final OrderedStore store;
@@ -80,8 +79,8 @@ final class EntitySnapshotTable {
     if (headers.isEmpty()) {
       return OperationResult.DONE;
     }
-    // The sender has to name the newest number, so that a late copy of "delete all" cannot delete
-    // the newer snapshots of another process.
+    // The sender must retry with the newest sequence number, so that a delayed duplicate of
+    // "delete all" cannot delete newer snapshots of another process.
     long newest = headers.remove(0).sequenceNr();
     if (criteria.maxSequenceNr() > newest) {
       return continueWith(newest);
@@ -153,7 +152,7 @@ final class EntitySnapshotTable {
     }
   }
 
-  /** Returns the count of the latest request for an id if this process made it, or else 0. */
+  /** Returns the count of the id's latest request if it came from the given boot id, or else 0. */
   private long lastCount(String id, long bootId) {
     byte[] value = store.get(StoreKeys.lastSnapshotRequest(id));
     if (value == null) {

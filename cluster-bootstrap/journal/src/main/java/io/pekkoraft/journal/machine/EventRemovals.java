@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Removes the keys of deleted events. What exceeds the budget of its command goes into a stored
- * list, which is worked off later. Readers that do not look at an id's head consult that list.
+ * Removes the keys of deleted events. Work that exceeds a command's budget is stored in a list of pending removals, which a timer processes later. The deletion itself takes effect at once, so that no recovery replays half a history. Queries that do not read the id's {@link EntityHead} must check the list.
  */
 final class EventRemovals {
   /** The events with {@code after < sequenceNr <= upTo} are deleted, but still have their keys. */
@@ -80,7 +79,7 @@ final class EventRemovals {
     }
   }
 
-  /** Removes the oldest of these events until the budget is spent, and returns how far it got. */
+  /** Removes events in the range, oldest first, until the budget is spent. Returns the sequence number reached. */
   long remove(String id, long after, long upTo, DeletionBudget budget) {
     byte[] ofId = StoreKeys.events(id);
     byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
@@ -106,7 +105,7 @@ final class EventRemovals {
     return budget.isSpent() ? reached[0] : upTo;
   }
 
-  /** Returns a test of whether the key of an event belongs to a deleted one. */
+  /** Returns a predicate that tests whether an event's key is pending removal. */
   static Predicate<byte[]> listedIn(StoreView store) {
     return eventKey -> {
       byte[] value = store.get(StoreKeys.removal(StoreKeys.nameOf(eventKey)));

@@ -40,8 +40,7 @@ final class EventTable {
   }
 
   /**
-   * @param generation that of the migration lock, or -1 in version 1, whose heads have no room for
-   *     it
+   * @param generation the generation of the migration lock, or -1 in state machine version 1, which does not store it
    */
   OperationResult open(long bootId, JournalOperation.Open open, long generation) {
     String id = open.persistenceId();
@@ -54,7 +53,7 @@ final class EventTable {
         head.openGeneration = generation;
       }
       if (head.highest == 0) {
-        head.emptyOpen = takePlaceInRing(id);
+        head.emptyOpen = takeRingSlot(id);
       }
       heads.put(id, head);
     }
@@ -62,10 +61,9 @@ final class EventTable {
   }
 
   /**
-   * Anybody can open any id, so heads without events have to expire. Each such open takes the next
-   * place in a ring, and removes the head that had this place, unless that has been used since.
+   * Assigns the next slot of a ring buffer to an id that is opened without events. The head that had the slot is removed, unless it has been used since. Clients can open arbitrary ids, and the ring bounds the number of empty heads at any request rate without needing a clock.
    */
-  private long takePlaceInRing(String id) {
+  private long takeRingSlot(String id) {
     long number = ++counters.emptyOpens;
     byte[] place = StoreKeys.emptyHead(number % emptyHeads);
     if (number > emptyHeads) {
@@ -142,7 +140,7 @@ final class EventTable {
     }
   }
 
-  /** Lets any process change the id, until the next open. */
+  /** Clears the owner, so that any process may change the id until it is opened again. */
   void disown(String id) {
     EntityHead head = heads.get(id);
     if (head.owner != 0) {
@@ -152,7 +150,7 @@ final class EventTable {
   }
 
   /**
-   * @param isAtomic false for version 1, which leaves what exceeds the budget to further commands
+   * @param isAtomic false in state machine version 1, where a deletion that exceeds the budget takes several commands
    */
   OperationResult delete(
       JournalBatch batch,
@@ -168,8 +166,8 @@ final class EventTable {
     if (!WriteFences.mayDelete(head, batch, deletion)) {
       return WriteFences.fenced(head);
     }
-    // A late copy of "delete everything" would delete newer events, so the sender has to name the
-    // highest number instead.
+    // A delayed duplicate of "delete everything" would delete newer events, so the sender must
+    // retry with the highest sequence number instead.
     OperationResult more = new OperationResult(OperationResult.Code.CONTINUE, to);
     if (deletion.to() > head.highest || (!isAtomic && budget.isSpent())) {
       return more;

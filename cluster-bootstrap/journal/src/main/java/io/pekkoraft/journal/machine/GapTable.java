@@ -9,15 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The partition's {@link OffsetGap}s, which it keeps for good. The gap of a restore stays open
- * until the clock first moves.
+ * Stores the partition's {@link OffsetGap}s permanently. The gap that a restore leaves is open, without an upper bound, until the partition's clock first advances.
  */
 final class GapTable {
   private static final long OPEN = Long.MAX_VALUE;
 
   private final OrderedStore store;
 
-  /** The latest epoch that a command or a report has named in version 2, or 0. */
+  /** The latest epoch seen in a command or a voter's report, or 0. Unused in state machine version 1. */
   private long epoch;
 
   private List<OffsetGap> gaps = List.of();
@@ -26,7 +25,7 @@ final class GapTable {
     this.store = store;
   }
 
-  /** The list never changes, so a captured query can keep it. */
+  /** Returns an immutable list, which a query on another thread can keep. */
   List<OffsetGap> all() {
     return gaps;
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heads in the store, behind a cache of the most recently used ones. A changed head is written
+ * The {@link EntityHead}s in the store, with a write-back LRU cache. A changed head is written
  * when it leaves the cache or at a {@link #flush}, so a busy entity costs neither a read nor a
  * write of its head for each event. No result depends on what is cached.
  */
@@ -49,7 +49,7 @@ final class HeadTable {
     }
   }
 
-  /** Also writes the head to the store now, where a scan sees it. */
+  /** Like {@link #put}, but writes through to the store, so that scans see the head. */
   void putAndWrite(String id, EntityHead head) {
     put(id, head);
     write(id, head);

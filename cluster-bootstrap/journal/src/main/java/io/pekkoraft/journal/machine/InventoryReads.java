@@ -36,8 +36,7 @@ final class InventoryReads {
   }
 
   /**
-   * Jumps from id to id. Keys sort by the id's length first, so a prefix has one range for each
-   * length.
+   * Lists ids by seeking from one id to the next. Keys sort by the id's length first, so the ids with a given prefix occupy a separate key range for each length.
    */
   byte[] ids(PageQuery.IdsIn query) {
     PageBuilder page = new PageBuilder(query.max(), 0);

@@ -15,12 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies well-formed commands to the tables of a partition. Version 1 is what 0.3.0 does, and must
- * not change, because its logs are replayed and its members run beside newer ones. Each difference
- * of version 2 is decided in this class.
+ * Applies well-formed commands to the tables of a partition. State machine version 1 is the behaviour of release 0.3.0. It must not change, because old logs are replayed and old members run beside newer ones. This class contains all branches between versions 1 and 2.
  */
 final class JournalChanges {
-  /** It exceeds what one wrong clock can have added to the stamps that a restore has lost. */
+  /** The minimum clock jump after a restore. One wrong clock cannot have pushed the lost stamps this far ahead. */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 
   final JournalCounters counters = new JournalCounters();
@@ -99,7 +97,7 @@ final class JournalChanges {
         counters.close(close.micros());
       }
       gaps.close(counters.micros);
-      counters.limitLead(counters.micros); // it has been used
+      counters.limitLead(counters.micros); // resets the lead, which the jump has already applied
     }
     counters.advanceTo(now, batch.epoch());
     if (isVersion2) {
@@ -139,8 +137,7 @@ final class JournalChanges {
   }
 
   /**
-   * Without the offsets of projections, handlers would get the same events for ever. Without the
-   * ids that Cluster Sharding remembers, no entity could start and delete its data.
+   * Returns whether a full journal rejects the operation. Projection offsets are exempt, or handlers would receive the same events forever. Cluster Sharding's remembered entities are exempt too, or no entity could start and delete its data.
    */
   private static boolean needsRoom(JournalOperation operation) {
     String id = operation.persistenceId();
@@ -151,7 +148,7 @@ final class JournalChanges {
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
     long before = counters.micros;
-    // An import that began in version 1 has stamps before the present clock.
+    // An import that began in version 1 gets no gap, which would cover its earlier items.
     Optional<OffsetGap.Cause> first =
         MigrationWrites.newOffsetsOf(operation)
             .filter(cause -> isVersion2 && !gaps.has(cause) && !migration.hasItems(cause));
@@ -172,7 +169,7 @@ final class JournalChanges {
       return OperationResult.FULL;
     }
     if (isVersion2 && !write.asOwner()) {
-      head.disown(); // an owner from the time of fence-by-recovery would refuse all snapshots
+      head.disown(); // an owner left from when fence-by-recovery was on would block snapshots
     }
     events.append(batch.bootId(), head, write);
     return OperationResult.DONE;
@@ -198,7 +195,7 @@ final class JournalChanges {
         batch.bootId(), deletion, isVersion2 ? DeletionBudget.unlimited() : budget);
   }
 
-  /** Removes as many keys of deleted events as one command may. */
+  /** Removes keys of deleted events, up to the budget of one command. */
   void removeSome() {
     removals.workOff(new DeletionBudget(deletionUnits));
   }
@@ -210,14 +207,14 @@ final class JournalChanges {
         : null;
   }
 
-  /** Writes what is kept in the heap to the store. */
+  /** Writes the in-memory state to the store. */
   void flush() {
     heads.flush();
     counters.save(store);
     reports.save(store);
   }
 
-  /** Forgets what is kept in the heap, because the store's contents were replaced. */
+  /** Reloads the in-memory state after the store's contents were replaced. */
   void reload() {
     heads.discard();
     topics.forget();

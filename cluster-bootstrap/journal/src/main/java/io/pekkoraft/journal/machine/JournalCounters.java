@@ -7,13 +7,13 @@ import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
 
-/** The numbers that belong to the whole journal. They reach the store when it is committed. */
+/** The clock and the counters of a partition. They are written to the store at each commit. */
 final class JournalCounters {
 
-  /** No epoch begins later, which leaves room for 2^51 stamps before they would overflow. */
+  /** The latest time to which a new epoch moves the clock. It leaves room for 2^51 more stamps. */
   private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
 
-  /** The journal's clock. No stamp has a later microsecond, and every future stamp has one. */
+  /** The partition's clock. Existing stamps are at or before this time, and future stamps are after it. */
   long micros;
 
   /** How many times an id without events was opened. */
@@ -25,17 +25,16 @@ final class JournalCounters {
   /** When to look for abandoned uploads next, or 0 if there are no uploads. */
   long sweepMicros;
 
-  /** The latest epoch that a command has named, and how far the clock was ahead of that sender. */
+  /** The latest epoch seen in a command. */
   private long epoch;
 
+  /** The lead: how far the clock was ahead of the latest sender's time of day. */
   private long leadMicros;
 
   /**
    * Advances the clock to a sender's time of day.
    *
-   * <p>A clock that is ahead moves only with each stamp, so after a restore it would give out the
-   * lost stamps again, and readers would skip the new events. It therefore begins a new epoch with
-   * the lead that it had.
+   * <p>While the clock is ahead of the senders, it advances only by one microsecond per stamp. After a restore it would then reissue the lost stamps, and readers would skip the new events. So a new epoch starts at the sender's time plus the previous lead.
    */
   void advanceTo(long proposedMicros, long ofEpoch) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
@@ -48,18 +47,18 @@ final class JournalCounters {
     }
   }
 
-  /** Moves the clock ahead of a sender's time by the lead that it had, or by a least one. */
+  /** Advances the clock to a sender's time plus the larger of the previous lead and {@code leastLead}. */
   void jump(long proposedMicros, long leastLead) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
     micros = Math.max(micros, Math.min(now + Math.max(leadMicros, leastLead), LATEST_EPOCH_MICROS));
   }
 
-  /** Keeps a sender whose clock is behind from making the lead look larger than it is. */
+  /** Caps the lead, so that a sender whose clock is behind cannot inflate it. */
   void limitLead(long passedMicros) {
     leadMicros = Math.min(leadMicros, Math.max(0, micros - passedMicros));
   }
 
-  /** Moves the clock to that of another partition, unless it is there already. */
+  /** Advances the clock to another partition's time, if that time is later. */
   void close(long otherMicros) {
     long step = Math.max(0, otherMicros - micros);
     micros += step;
@@ -74,7 +73,7 @@ final class JournalCounters {
     return Stamps.of(++micros, slice);
   }
 
-  /** Returns the stamp that an imported item brings, or the next one if that is 0. */
+  /** Returns the given stamp of an imported item, or a new stamp if the given one is 0. */
   long importedStamp(long stamp, String id) {
     micros = Math.max(micros, Stamps.micros(stamp));
     return stamp == 0 ? nextStamp(Stamps.sliceOf(id)) : stamp;

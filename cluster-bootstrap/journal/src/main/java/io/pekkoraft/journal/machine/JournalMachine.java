@@ -29,23 +29,21 @@ import org.jspecify.annotations.Nullable;
  * The state machine of the journal's group. Its commands are {@link JournalBatch}es, and its
  * queries are {@link PageQuery}s.
  *
- * <p>A command is read and checked as a whole before it touches the store, and a malformed one has
- * a result that says so. From then on nothing is caught: a failure of the store concerns only this
- * member, so it must stop the member and never become a result.
+ * <p>A command is validated completely before it changes the store, and a malformed command gets an error result. Later exceptions are not caught: a store failure is local to this member, so it must stop the member and never become a result.
  */
 public final class JournalMachine
     implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {
 
   /**
-   * The sizes that tests make small.
+   * Size limits, which tests can reduce.
    *
-   * @param cachedHeads how many heads are kept in the heap
-   * @param emptyHeads after how many further opens of ids without events such a head expires
+   * @param cachedHeads the number of {@link EntityHead}s that are cached
+   * @param emptyHeads the maximum number of heads of ids without events
    * @param deletionUnits the {@link DeletionBudget} of a command
-   * @param scannedKeys how many keys a query looks at
+   * @param scannedKeys the maximum number of keys that a query scans
    */
   record Bounds(int cachedHeads, int emptyHeads, int deletionUnits, int scannedKeys) {
-    /** All members need the same second and third value, so changing them takes a new version. */
+    /** All members must agree on {@code emptyHeads} and {@code deletionUnits}, so changing them needs a new state machine version. */
     static final Bounds DEFAULT = new Bounds(1 << 15, 1 << 20, 4096, 8192);
 
     Bounds dividedAmong(int partitions) {
@@ -57,7 +55,7 @@ public final class JournalMachine
 
   private static final String REMOVAL_TIMER = "removals";
 
-  /** Between two portions of removals, so that writes pass meanwhile. */
+  /** The delay between two batches of key removals, which lets writes proceed. */
   private static final Duration REMOVAL_PAUSE = Duration.ofMillis(10);
 
   private final OrderedStore store;
@@ -66,8 +64,8 @@ public final class JournalMachine
   private final int scannedKeys;
   private final JournalChanges changes;
 
-  /** False during a change, and so after one that failed, until the state is replaced. */
-  private boolean isWhole = true;
+  /** False during a change. After a failed change, it stays false until the state is reloaded. */
+  private boolean isConsistent = true;
 
   /** The store is not used before {@link #rollback}, and the caller has to close it. */
   public JournalMachine(OrderedStore store) {
@@ -75,7 +73,7 @@ public final class JournalMachine
   }
 
   /**
-   * For one of several partitions, which divide the cached heads among them.
+   * Creates the state machine of one partition. The head cache is divided among all partitions.
    *
    * @param allowedVersion see {@link SystemMachine#allowedVersion}
    */
@@ -124,10 +122,10 @@ public final class JournalMachine
 
   @Override
   public void timer(CommandContext context, String name) {
-    requireWhole();
-    isWhole = false;
+    requireConsistent();
+    isConsistent = false;
     changes.removeSome();
-    isWhole = true;
+    isConsistent = true;
     removeLater(context);
   }
 
@@ -143,7 +141,7 @@ public final class JournalMachine
   }
 
   private byte[] apply(long index, byte[] command, Runnable removeLater) {
-    requireWhole();
+    requireConsistent();
     JournalBatch batch;
     try {
       batch = changes.decode(command);
@@ -151,21 +149,21 @@ public final class JournalMachine
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
-    // A skipped command takes the timer with it, so reports start it again. If every command did,
-    // it would never be due in a busy journal.
+    // Skipping a poisoned command can lose the timer, so voter reports restart it. If every
+    // command restarted it, the timer would never fire in a busy journal.
     boolean startsTimer =
         changes.removals.isEmpty()
             || batch.operations().stream().anyMatch(JournalOperation.Report.class::isInstance);
-    isWhole = false;
+    isConsistent = false;
     List<OperationResult> results = changes.apply(index, batch);
-    isWhole = true;
+    isConsistent = true;
     if (startsTimer) {
       removeLater.run();
     }
     return OperationResult.encode(results);
   }
 
-  /** A log that begins with a foreign command holds the state of an application's own group. */
+  /** Fails if the log begins with a malformed command, which suggests that it belongs to an application's group of the same name. */
   private void requireOwnLog(IllegalArgumentException malformed) {
     if (changes.counters.micros == 0) {
       throw new IllegalStateException(
@@ -179,7 +177,7 @@ public final class JournalMachine
   /** A malformed query throws an exception, which refuses only that read. */
   @Override
   public byte[] query(byte[] bytes) {
-    requireWhole();
+    requireConsistent();
     PageQuery query = PageQuery.decode(bytes);
     return query instanceof PageQuery.WritesAfter recent
         ? changes.topics.answer(recent)
@@ -193,7 +191,7 @@ public final class JournalMachine
 
   @Override
   public Captured captureQuery(byte[] bytes) {
-    requireWhole();
+    requireConsistent();
     return bind(PageQuery.decode(bytes), store.capture());
   }
 
@@ -220,12 +218,12 @@ public final class JournalMachine
 
   @Override
   public void setAside() throws IOException {
-    isWhole = false;
+    isConsistent = false;
     store.setAside();
   }
 
   /**
-   * Not all results contain the clock, so only this shows a member that gives out different stamps.
+   * Hashes the counters, to detect a member whose stamps diverge. Not all results contain the clock.
    */
   @Override
   public long hashOfState() {
@@ -251,7 +249,7 @@ public final class JournalMachine
 
   @Override
   public byte @Nullable [] rollback() throws IOException {
-    isWhole = false;
+    isConsistent = false;
     byte[] place = store.rollback();
     reload();
     return place;
@@ -273,7 +271,7 @@ public final class JournalMachine
   @Override
   public void restore(InputStream in) throws IOException {
     OrderedStore.Entries entries = StoreImage.read(in);
-    isWhole = false;
+    isConsistent = false;
     store.replaceAll(entries);
     reload();
   }
@@ -286,7 +284,7 @@ public final class JournalMachine
 
   @Override
   public void restoreFiles(List<StateFile> files) throws IOException {
-    isWhole = false;
+    isConsistent = false;
     store.restoreFiles(files);
     reload();
   }
@@ -297,17 +295,17 @@ public final class JournalMachine
   }
 
   private void flush() {
-    requireWhole();
+    requireConsistent();
     changes.flush();
   }
 
   private void reload() {
     changes.reload();
-    isWhole = true;
+    isConsistent = true;
   }
 
-  private void requireWhole() {
-    if (!isWhole) {
+  private void requireConsistent() {
+    if (!isConsistent) {
       throw new IllegalStateException(
           "The journal's store failed in the middle of a change. Restart this member.");
     }

@@ -22,8 +22,7 @@ final class MigrationReads {
   }
 
   /**
-   * Returns null for an ordinary query that may be answered. Snapshots can always be loaded, since
-   * the import compares them, and a recovery fails at its next step.
+   * Answers a migration query, or returns null for an ordinary query that is allowed. Snapshots can be loaded during an import, because the import compares them. An entity's recovery still fails at its next step.
    */
   static byte @Nullable [] answer(StoreView store, Predicate<byte[]> isDeleted, PageQuery query) {
     if (query instanceof PageQuery.Scan scan) {

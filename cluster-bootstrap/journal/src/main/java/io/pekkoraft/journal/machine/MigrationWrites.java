@@ -44,7 +44,7 @@ final class MigrationWrites {
     return lock.generation();
   }
 
-  /** Returns what an operation imports without its former offsets, if anything. */
+  /** Returns the kind of gap needed if the operation imports items without their original offsets. */
   static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ImportEvents imported
         && imported.events().stream().allMatch(event -> event.stamp() == 0)) {
@@ -57,7 +57,7 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns whether a client may use the ordinary operations. An import saves snapshots with them.
+   * Returns whether a client may use ordinary operations. The importing client needs them to save snapshots.
    */
   boolean admits(long bootId) {
     return lock.mode() == Mode.OPEN || isImporting(bootId);
@@ -93,7 +93,7 @@ final class MigrationWrites {
     if (next.mode() == Mode.IMPORT && lock.mode() != Mode.IMPORT && (hasMoved || wasUsed())) {
       return new OperationResult(OperationResult.Code.CONFLICT, 0);
     }
-    heads.flush(); // a scan reads them from the store
+    heads.flush(); // scans read the heads from the store
     FieldOutput out = new FieldOutput(128);
     next.write(out);
     store.put(StoreKeys.MIGRATION, out.toBytes());
@@ -101,7 +101,7 @@ final class MigrationWrites {
     return OperationResult.DONE;
   }
 
-  /** A recovery counts too, because that entity would go on answering from its empty state. */
+  /** Returns whether any entity has written or recovered. A recovered entity would keep its empty state after the import. */
   private boolean wasUsed() {
     return counters.emptyOpens > 0
         || counters.blobs > 0
@@ -109,7 +109,7 @@ final class MigrationWrites {
         || hasKeyFrom(StoreKeys.state(""));
   }
 
-  /** Whether the store has items of the kind that such an import brings. */
+  /** Returns whether the store has any events or any durable states, depending on {@code kind}. */
   boolean hasItems(OffsetGap.Cause kind) {
     return hasKeyFrom(
         kind == OffsetGap.Cause.IMPORTED_EVENTS ? StoreKeys.events("") : StoreKeys.state(""));

@@ -8,7 +8,7 @@ final class PageBuilder {
   /** A page ends with the item that reaches this size. */
   static final int BYTES = 256 << 10;
 
-  /** The most items of a page. */
+  /** The maximum number of items in a page. */
   static final int ITEMS = 2048;
 
   private final FieldOutput items = new FieldOutput(256);
@@ -35,7 +35,7 @@ final class PageBuilder {
     return items;
   }
 
-  /** Notes that there is more than this page. */
+  /** Records that another page follows, and where it starts. */
   void continueAt(long position) {
     next = position;
     atEnd = false;

@@ -18,7 +18,7 @@ final class StampScan {
   }
 
   /**
-   * Each item costs a lookup in the store, and writes may wait meanwhile, so these pages are short.
+   * The maximum page size. It is small because each item costs a store lookup, which can delay writes.
    */
   private static final int ITEMS = 256;
 
@@ -31,8 +31,7 @@ final class StampScan {
   private long reached;
 
   /**
-   * For one page, which looks at no more than {@code maxKeys} keys, however few of them are
-   * selected. It also ends at about that many deleted keys.
+   * Creates the scan for one page. It visits at most {@code maxKeys} keys, even if few of them match, and also stops after about that many tombstones.
    */
   StampScan(StoreView store, long lastStamp, int maxKeys) {
     this.store = store;
@@ -56,8 +55,8 @@ final class StampScan {
           return page.atEnd;
         };
     if (reached < upTo && !scanTo(prefix, upTo, maxKeys, visitor)) {
-      // The store does not say where it gave up, so ranges of doubling width find out how far the
-      // page gets. The first has no limit, so that each page makes progress.
+      // The scan hit the tombstone limit, but the store does not report where. Scan ranges of
+      // doubling width to find out. The first range has no limit, which guarantees progress.
       long start = reached;
       while (visited == 0 && page.atEnd && reached < upTo) {
         long width = Math.min(Math.max(maxKeys, reached - start), upTo - reached);

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable states, with indexes of their latest changes by entity type and by tag. They are
- * fenced by revision alone, because reading a state must not depose its writer. A deleted state
- * leaves a tombstone, so that its revisions go on and queries see the deletion.
+ * fenced by revision alone, because reading a state must not lock out its writer. A deleted state leaves a tombstone, so that its revisions continue and queries see the deletion.
  */
 final class StateTable {
   /** A stored value begins with the boot id and the count of the request that wrote it. */
@@ -57,7 +56,7 @@ final class StateTable {
     } else if (put.revision() == 0) {
       return OperationResult.DONE;
     } else if (put.revision() > 1 && batch.epochCount() != 0) {
-      // The sender has outlived a restore, which has lost the earlier revisions.
+      // The sender kept running through a restore that lost the earlier revisions.
       return new OperationResult(OperationResult.Code.CONFLICT, 0);
     } else if (isFull) {
       return OperationResult.FULL;
@@ -101,7 +100,7 @@ final class StateTable {
       return OperationResult.DONE;
     }
     if (put.revision() == 0) {
-      // The sender has to name the revision, so that a late copy cannot delete a newer state.
+      // The sender must retry with the revision, so that a duplicate cannot delete a newer state.
       return stored.state.value() == null
           ? OperationResult.DONE
           : new OperationResult(OperationResult.Code.CONTINUE, revision + 1);

@@ -19,7 +19,7 @@ final class StoreKeys {
   static final byte[] REPORTS = {'v'};
   static final byte[] REMOVALS = {'x'};
 
-  /** These two enclose all keys. */
+  /** All keys lie between {@code FIRST} and {@link #END}. */
   static final byte[] FIRST = {};
 
   static final byte[] END = {(byte) 0xff};
@@ -30,17 +30,17 @@ final class StoreKeys {
     return named('h', id);
   }
 
-  /** A place in the ring of heads without events. */
+  /** Returns the key of a slot in the ring buffer that expires the heads of ids without events. */
   static byte[] emptyHead(long place) {
     return numbered(new byte[] {'o'}, place);
   }
 
-  /** The prefix that a sequence number follows. */
+  /** Returns the key prefix of an id's events. A sequence number completes the key. */
   static byte[] events(String id) {
     return named('e', id);
   }
 
-  /** The prefix that a stamp follows. */
+  /** Returns the key prefix of an event index. A stamp completes the key. */
   static byte[] eventIndex(boolean byTag, String name) {
     return named(byTag ? 't' : 'y', name);
   }
@@ -53,17 +53,17 @@ final class StoreKeys {
     return named('d', id);
   }
 
-  /** The prefix that a stamp follows. */
+  /** Returns the key prefix of a state index. A stamp completes the key. */
   static byte[] stateIndex(boolean byTag, String name) {
     return named(byTag ? 'g' : 'z', name);
   }
 
-  /** The prefix that a sequence number follows. */
+  /** Returns the key prefix of an id's snapshots. A sequence number completes the key. */
   static byte[] snapshots(String id) {
     return named('s', id);
   }
 
-  /** What all keys of an id in a table begin with. */
+  /** Returns the common prefix of an id's keys in a table. */
   static byte[] in(PageQuery.Table table, String id) {
     return switch (table) {
       case EVENTS -> events(id);
@@ -99,14 +99,14 @@ final class StoreKeys {
     return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
   }
 
-  /** Returns the id or the other name in a key. */
+  /** Returns the persistence id, tag or entity type in a key. */
   static String nameOf(byte[] key) {
     FieldInput in = new FieldInput(key);
     var unusedKind = in.getByte();
     return in.getText();
   }
 
-  /** The name has its length before it, so no prefix is the beginning of another one. */
+  /** The name is length-prefixed, so that the key ranges of different names cannot overlap. */
   private static byte[] named(char kind, String name) {
     return new FieldOutput(name.length() + 2).putByte(kind).putText(name).toBytes();
   }

@@ -13,19 +13,19 @@ import java.util.function.Predicate;
 
 /**
  * The parts of snapshots, and the uploads that are not complete yet. The parts of one upload form a
- * blob with a new number, so a late copy of a part can never touch a stored snapshot. An upload
+ * blob with a new number, so a delayed duplicate of a part can never change a stored snapshot. An upload
  * that makes no progress for ten minutes of the journal's clock is removed.
  */
 final class UploadTable {
   static final long EXPIRY_MICROS = TimeUnit.MINUTES.toMicros(10);
 
-  /** The most uploads that one command examines. */
+  /** The maximum number of uploads that one command checks for expiry. */
   private static final int SWEEP = 256;
 
   /** Range deletions slow later reads down, so they are used only for large blobs. */
   private static final int SINGLE_DELETIONS = 16;
 
-  /** Stands for the id of an upload of version 1, which stores none. */
+  /** The placeholder id of uploads from state machine version 1, which does not store the id. */
   static final String NO_ID = "";
 
   /** An upload that has received {@code parts} parts, the last one at {@code micros}. */
@@ -82,7 +82,7 @@ final class UploadTable {
     }
   }
 
-  /** Removes the uploads that may belong to an id. A sender that is still alive begins again. */
+  /** Removes the uploads that may belong to an id. A live sender restarts its upload. */
   void removeAllOf(String id) {
     matching(store, owner -> owner.equals(id) || owner.equals(NO_ID)).forEach(this::remove);
   }

@@ -15,18 +15,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the voters have said about their clocks and disks. Commands are judged by these reports and
- * never by the member's own clock or disk, so all members come to the same results.
+ * The voters' recent reports of their clocks and disks. The state machine uses these reports instead of the local clock and disk, so that all members compute the same results.
  *
- * <p>Only the last three reports for each voter are kept, whoever has sent them. So those of a
- * voter that is gone drop out after a few rounds of the others.
+ * <p>With n voters, the last 3n reports are kept, regardless of their senders. So the reports of a voter that is down are soon displaced by those of the others.
  */
 final class VoterReports {
   private static final int ROUNDS = 3;
 
   private final List<Report> recent = new ArrayList<>();
 
-  /** These follow from the reports. */
+  /** This field and the following ones are derived from {@link #recent}. */
   private long epoch;
 
   private long latestMicros = Long.MAX_VALUE;
@@ -59,8 +57,9 @@ final class VoterReports {
     long[] times = latest.stream().mapToLong(Report::micros).sorted().toArray();
     long withRoom = latest.stream().filter(report -> !report.isDiskLow()).count();
     epoch = last.epoch();
-    // Of two reports the earlier one counts, because the journal's time never goes back. But if two
-    // voters are all, one can go on beside a witness, and the other's report then stands still.
+    // With two reports, use the earlier time, because the journal's clock can never go back.
+    // Use the later time if only two voters have a store: one of them can continue with a
+    // witness, and the other's report is then stale.
     int median = times.length == 2 && last.voters() > 2 ? 0 : times.length / 2;
     latestMicros = times[median] + JournalLimits.LEAD_MICROS;
     latestForGapMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;
@@ -70,31 +69,30 @@ final class VoterReports {
     isFull = withRoom < latest.size() && withRoom + unheard < last.needed();
   }
 
-  /** Returns the sender's time of day, unless that is far ahead of most voters' clocks. */
+  /** Returns the sender's time of day, capped if it is far ahead of most voters' clocks. */
   long timeOf(JournalBatch batch) {
-    return concern(batch) ? Math.min(batch.micros(), latestMicros) : batch.micros();
+    return applyTo(batch) ? Math.min(batch.micros(), latestMicros) : batch.micros();
   }
 
   /**
-   * Like {@link #timeOf}, but of two reports the later one counts. A gap that ended too early would
-   * let readers skip new events, which is worse than a time that is ahead.
+   * Like {@link #timeOf}, but uses the later time if only two voters have reported. An offset gap that ends too early would let readers skip new events, which is worse than a clock that is ahead.
    */
   long timeForGap(JournalBatch batch) {
-    return concern(batch) ? Math.min(batch.micros(), latestForGapMicros) : batch.micros();
+    return applyTo(batch) ? Math.min(batch.micros(), latestForGapMicros) : batch.micros();
   }
 
   /** Returns a time that most voters' clocks have passed, or 0 if none is known. */
   long passedMicros(JournalBatch batch) {
-    return concern(batch) ? earliestMicros : 0;
+    return applyTo(batch) ? earliestMicros : 0;
   }
 
-  /** Whether a disk is low, and too few voters have room to commit without it. */
+  /** Returns whether disks are low on so many voters that the others cannot commit alone. */
   boolean isFull(JournalBatch batch) {
-    return isFull && concern(batch);
+    return isFull && applyTo(batch);
   }
 
-  /** A restored partition may be on other machines, and its reports are as old as the backup. */
-  private boolean concern(JournalBatch batch) {
+  /** Reports apply only in their own epoch. After a restore they are stale, and may describe other machines. */
+  private boolean applyTo(JournalBatch batch) {
     return batch.epoch() == 0 || batch.epoch() == epoch;
   }
 

@@ -10,18 +10,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A write has to follow the highest sequence number, so a history never forks.
- *   <li>An open makes its process the owner, and only the owner's later writes are stored. So a
- *       write is either included in what a recovery replays, or never stored.
- *   <li>Only the owner deletes events, so none disappears while the owner replays them. From
- *       version 2 on, only the owner changes snapshots.
+ *   <li>An {@code Open}, which an entity sends when it recovers, makes the sending process the owner. Only the owner's later writes are stored. So an earlier write is either replayed by the recovery or never stored.
+ *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state machine version 2 on, only the owner changes snapshots.
  *   <li>After a restore, a process that kept running has to show that its entity is up to date.
- *   <li>A repetition of the latest write succeeds without being stored again.
+ *   <li>A duplicate of the latest write succeeds without being stored again. The boot id and request count identify it, so there are no sessions that could expire.
  * </ol>
  */
 final class WriteFences {
   private WriteFences() {}
 
-  /** Returns false for an open that a later open or write of the same process has overtaken. */
+  /** Returns false for a stale {@code Open}, which a later request of the same process has overtaken. */
   static boolean takesOwnership(EntityHead head, long bootId, long count) {
     return head.owner != bootId || count > head.ownerCount;
   }
@@ -49,16 +47,14 @@ final class WriteFences {
   }
 
   /**
-   * An id without events may begin at any number, as it does after a snapshot that was moved in.
+   * An id without events may start at any sequence number, for example after a migrated snapshot.
    */
   private static boolean mayBeginAnywhere(EntityHead head, JournalBatch batch) {
     return head.highest == 0 && !mayBeOutdated(head, batch);
   }
 
   /**
-   * Returns whether the id was opened again after the instance that sends this change of snapshots.
-   * An open from before an export does not count, because the events may be elsewhere by now, and
-   * then no open will follow.
+   * Returns whether the sender of a snapshot change was replaced by a newer instance of the entity. An {@code Open} from before an export is ignored: the events may now be in another journal, and then the id is never opened here again.
    */
   static boolean isDeposed(EntityHead head, JournalBatch batch, long count, long generation) {
     return head.owner != 0
@@ -73,8 +69,7 @@ final class WriteFences {
   }
 
   /**
-   * Returns whether the sender's entity may have a state that a restore has lost. That is so from a
-   * change of the epoch until the process opens the id again, or stores a write of it.
+   * Returns whether the sender's entity may have state that a restore has lost. This is true after an epoch change, until the process opens or successfully writes the id again.
    */
   static boolean mayBeOutdated(EntityHead head, JournalBatch batch) {
     long changed = batch.epochCount();

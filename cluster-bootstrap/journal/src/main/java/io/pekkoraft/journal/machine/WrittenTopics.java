@@ -7,7 +7,7 @@ import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
 
-/** Notes which live queries each command concerns, and tells the processes that ask. */
+/** Records the {@link Topic}s that each command writes, so that clients can wake their live queries. */
 final class WrittenTopics {
   private final RecentWrites recent = new RecentWrites();
   private long index;
@@ -19,7 +19,7 @@ final class WrittenTopics {
     }
   }
 
-  /** The store's contents were replaced, so it is unknown what was written until now. */
+  /** Forgets the recorded writes after the store's contents were replaced. */
   void forget() {
     recent.restart(0);
   }

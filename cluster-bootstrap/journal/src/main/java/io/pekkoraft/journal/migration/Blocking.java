@@ -8,9 +8,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the answers of both journals. */
+/** Blocks on the asynchronous results of a migration's source and target. */
 final class Blocking {
-  /** Requests have shorter deadlines of their own. This one is for a plug-in that never answers. */
+  /** A last-resort timeout for a plug-in that never answers. Requests have shorter timeouts of their own. */
   static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Blocking() {}

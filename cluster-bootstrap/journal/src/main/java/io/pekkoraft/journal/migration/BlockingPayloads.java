@@ -5,7 +5,7 @@ import io.pekkoraft.journal.protocol.SerializedValue;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 
-/** Waits for the application's serializers. A failure names the id whose value they were given. */
+/** Calls the application's serializers and blocks for the result. Failures include the persistence id. */
 record BlockingPayloads(Payloads payloads) {
   SerializedValue serialize(String id, Object object) {
     return Blocking.await("serialize a value of '" + id + "'", payloads.serialize(object));
@@ -23,7 +23,7 @@ record BlockingPayloads(Payloads payloads) {
     return value == null ? Option.empty() : Option.apply(deserialize(id, value));
   }
 
-  /** Returns the bytes that today's serializer writes for a stored value. */
+  /** Serializes a stored value again with the current serializer. */
   SerializedValue rewrite(String id, SerializedValue value) {
     return serialize(id, deserialize(id, value));
   }

@@ -27,14 +27,14 @@ final class EventTimes {
     this.query = plan.query() != null ? plan.query() : queryBesideJournal(plan);
   }
 
-  /** The read journal of {@code pekko.persistence.r2dbc.journal} ends in {@code r2dbc.query}. */
+  /** Derives the read journal's id by replacing {@code .journal} with {@code .query}, as R2DBC names it. */
   private static @Nullable String queryBesideJournal(MigrationPlan plan) {
     String id = plan.journal().replaceFirst("\\.journal$", ".query");
     Config all = plan.system().settings().config();
     return !id.equals(plan.journal()) && all.hasPath(id + ".class") ? id : null;
   }
 
-  /** Takes consecutive events of one id. */
+  /** Fills in the missing timestamps of consecutive events of one id. */
   List<PersistentRepr> dated(List<PersistentRepr> events) {
     if (events.stream().allMatch(event -> event.timestamp() != 0)) {
       return events;

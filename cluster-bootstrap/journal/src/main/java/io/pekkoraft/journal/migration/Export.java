@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
-/** Copies the journal into empty plug-ins, and leaves it locked. */
+/** Copies the journal into empty plug-ins, and leaves the journal locked. */
 final class Export {
   private final MigrationRun run;
   private final MigrationPlan plan;
@@ -29,8 +29,7 @@ final class Export {
     try (OtherStores stores = new OtherStores(plan, false, raft, run::note)) {
       List<Part> parts = run.parts(plan, stores, states(true));
       run.readLock(Mode.EXPORT, plan);
-      // The lock names the target only from when it is known to be empty until the copy is
-      // complete.
+      // If the lock names the target, an unfinished export has already checked that it was empty.
       if (run.lock().other().isEmpty()) {
         lockForEmptyTarget(parts);
       }
@@ -50,12 +49,12 @@ final class Export {
       }
       noteOffsets(parts);
       noteLosses(parts);
-      run.changeLock(Mode.EXPORT, ""); // fails if somebody has unlocked it meanwhile
+      run.changeLock(Mode.EXPORT, ""); // fails if the journal was unlocked meanwhile
       return run.report();
     }
   }
 
-  /** The store for R2DBC replaces an id's snapshot with each one that is saved. */
+  /** Detects a target that keeps only the newest snapshot of each id, as the R2DBC store does. */
   private boolean keepsOnlyNewestSnapshots(Part part, UnaryOperator<Item> comparable) {
     return part.other() instanceof PluginSnapshots
         && count(part.other()) < run.copied(Item.Snapshot.class)
@@ -93,7 +92,7 @@ final class Export {
   }
 
   /**
-   * The items always come in the same order, so an interrupted export has written the first ones.
+   * Checks that the target's rows come from an interrupted export. Items are always exported in the same order, so the rows must match the first items.
    */
   private void requireOnlyExportedRows(Part part) {
     long rows = part.other() instanceof JdbcStore jdbc ? jdbc.tables().rows() : 0;

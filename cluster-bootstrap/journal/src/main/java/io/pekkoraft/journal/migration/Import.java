@@ -11,7 +11,7 @@ import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import java.time.Duration;
 import java.util.List;
 
-/** Copies the other plug-ins into an unused journal, which opens only when the copy is whole. */
+/** Copies the data of other plug-ins into an unused journal, which stays locked until the copy is complete. Every write is idempotent, so a repeated run starts from the beginning and needs no checkpoint. */
 final class Import {
   private static final Duration VERSION_WAIT = Duration.ofSeconds(10);
 
@@ -63,7 +63,7 @@ final class Import {
     missing.forEach(id -> run.note("The source has nothing for the listed id '" + id + "'."));
   }
 
-  /** Only version 2 remembers that the items have got new offsets. */
+  /** Waits for state machine version 2, because version 1 does not record that offsets have changed. */
   private void awaitVersion2() {
     for (JournalClient partition : run.clients.all()) {
       var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);
@@ -110,7 +110,7 @@ final class Import {
     }
   }
 
-  /** Another run does this, because only its new boot id shuts out the late writes of this one. */
+  /** Unlocks the journal if nothing was copied. A new run is used, because its new boot id fences this run's delayed writes. */
   private void leaveNoEmptyLock(Throwable failure) {
     try (MigrationRun next = new MigrationRun(plan.system())) {
       next.unlockIfEmpty(run.lock().generation());

@@ -6,9 +6,9 @@ import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.StampedEvent;
 
-/** One thing that a journal stores. A stamp of 0 means that the item has no offset to keep. */
+/** A unit of data that a migration copies. A stamp of 0 means that the item has no offset to preserve. */
 sealed interface Item {
-  /** Identifies the item, in words for the operator. */
+  /** Returns a readable name that identifies the item. */
   String name();
 
   /** Returns the bytes that a comparison looks at. */

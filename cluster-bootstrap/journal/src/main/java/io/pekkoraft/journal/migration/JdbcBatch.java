@@ -18,7 +18,7 @@ final class JdbcBatch implements AutoCloseable {
   private final Connection connection;
   private final UnaryOperator<String> toSql;
 
-  /** They run in the order of their first use, so events are inserted before their tags. */
+  /** Statements run in the order of their first use, so events are inserted before their tags. */
   private final Map<String, PreparedStatement> statements = new LinkedHashMap<>();
 
   private int items;

@@ -14,9 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of pekko-persistence-jdbc. Its queries show neither an event's tags nor the ids whose
- * events are all deleted, so this class uses its tables. A deletion there keeps its last row, and
- * marks it.
+ * The events of pekko-persistence-jdbc. The plug-in's queries expose neither tags nor ids whose events are all deleted, so this class uses SQL. When the plug-in deletes events, it keeps the row of the last one and marks it as deleted.
  */
 record JdbcEvents(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =
@@ -69,7 +67,7 @@ record JdbcEvents(JdbcTables tables) implements JdbcStore {
         });
   }
 
-  /** Joins the rows of an event, which has one for each tag. */
+  /** Combines result rows into events. The query returns one row for each tag of an event. */
   private static final class TaggedRows implements JdbcTables.RowReader {
     private final Consumer<Item> receiver;
     private final Set<String> tags = new TreeSet<>();

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 import slick.jdbc.hikaricp.HikariCPJdbcDataSource;
 
 /**
- * Runs SQL with the connections and the names that a plug-in of pekko-persistence-jdbc is
- * configured with. In a statement, {@code <table>} and {@code <table.column>} are keys of that
- * configuration, and {@code <.column>} belongs to the plug-in's main table.
+ * Runs SQL with the connections and the table and column names from the configuration of a pekko-persistence-jdbc plug-in. In a statement, the placeholders {@code <table>} and {@code <table.column>} are keys of that configuration, and {@code <.column>} refers to the plug-in's main table.
  */
 final class JdbcTables implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("<(\\w*)(?:\\.(\\w+))?>");
@@ -61,9 +59,9 @@ final class JdbcTables implements AutoCloseable {
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
   }
 
-  /** Is loaded only with that pool, because an application may exclude its libraries. */
+  /** A separate class that is loaded only if HikariCP is in use, because an application may exclude that library. */
   private static final class Hikari {
-    /** The plug-in's own pool would try for minutes in silence, and then report a timeout. */
+    /** Fails fast. The plug-in's own pool would retry silently for minutes, and then report only a timeout. */
     static void connectOnce(String pluginId, HikariConfig pool) {
       HikariConfig once = new HikariConfig();
       pool.copyStateTo(once);
@@ -85,7 +83,7 @@ final class JdbcTables implements AutoCloseable {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       boolean isMySql = connection.getMetaData().getDriverName().startsWith("MySQL");
-      statement.setFetchSize(isMySql ? Integer.MIN_VALUE : fetched); // or it reads all rows at once
+      statement.setFetchSize(isMySql ? Integer.MIN_VALUE : fetched); // makes MySQL stream rows
       try (ResultSet rows = statement.executeQuery(sql(select))) {
         while (rows.next()) {
           reader.read(rows);
@@ -129,8 +127,7 @@ final class JdbcTables implements AutoCloseable {
   }
 
   /**
-   * Writes one row of the main table for each item. The caller has checked that the rows that are
-   * there already belong to the first items.
+   * Inserts a row into the main table for each item that has none yet. The caller has checked that the existing rows match the first items.
    */
   void insertRest(Items items, ItemWriter writer) {
     Items rest = items.range(rows(), Long.MAX_VALUE);

@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The persistence ids that an operator has listed for an import.
  *
- * <p>A line of a file mostly has blanks or quotes around its id because a tool has put them there,
- * but they can be a part of the id. So the source decides: a line stands for the likeliest of its
- * spellings that the source has, and that no other line stands for.
+ * <p>Blanks or quotes around an id in a file usually come from a tool, but they can also be part of the id, and a wrong guess would omit an entity. So the possible spellings of each line are looked up in the source. The first one that exists and is not taken by another line is used.
  */
 public final class ListedIds {
   private static final Pattern MARGINS = Pattern.compile("^[\\h\\uFEFF]+|\\h+$");
@@ -48,7 +46,7 @@ public final class ListedIds {
    * @throws OperatorException if the file cannot be read as text
    */
   public static ListedIds read(Path file) {
-    // A line with nothing around its id has no other spelling, so it has to choose first.
+    // Resolve lines with fewer spellings first, so that no other line takes their only id.
     List<String> lines =
         text(file)
             .lines()
@@ -81,7 +79,7 @@ public final class ListedIds {
         file + " is not text in UTF-8. Save it in that encoding, with one id on each line.");
   }
 
-  /** The likeliest comes first. */
+  /** Returns the ids that a line may mean, the most likely first. */
   private static List<String> spellingsOf(String line) {
     String bare = trimmed(line);
     boolean isQuoted = bare.length() > 2 && bare.startsWith("\"") && bare.endsWith("\"");
@@ -98,7 +96,7 @@ public final class ListedIds {
     return found == null ? entries : found;
   }
 
-  /** Returns the entries for which the source has nothing, as they are written. */
+  /** Looks up all entries in the source, and returns the missing ones in their original spelling. */
   List<String> lookUp(Predicate<String> isInSource) {
     Set<String> taken = found;
     if (taken != null) {

@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link io.pekkoraft.journal.JournalMigration} was told. Its methods explain the fields.
+ * The options of a {@link io.pekkoraft.journal.JournalMigration}, whose methods document them.
  */
 public record MigrationPlan(
     ActorSystem<?> system,

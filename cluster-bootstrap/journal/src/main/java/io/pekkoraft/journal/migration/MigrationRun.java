@@ -59,7 +59,7 @@ public final class MigrationRun implements AutoCloseable {
     changeLock(Mode.OPEN, "");
   }
 
-  /** Leaves the lock alone if it has changed since this generation. */
+  /** Unlocks the journal if it is empty and the lock still has the given generation. */
   void unlockIfEmpty(long generation) {
     lock = locks.read();
     if (lock.generation() == generation && hasImportedNothing()) {
@@ -67,7 +67,7 @@ public final class MigrationRun implements AutoCloseable {
     }
   }
 
-  /** Takes over the lock of an import only if the journal is empty, and then looks again. */
+  /** Returns whether the journal is empty. If so, takes over the import lock to fence delayed writes, and checks again. */
   private boolean hasImportedNothing() {
     if (!raft.isEmpty()) {
       return false;

@@ -15,15 +15,14 @@ interface OtherStore extends Items {
   }
 
   /**
-   * Returns an id's highest sequence number, that of its newest snapshot, or its revision. It is
-   * empty if the store has nothing of the id.
+   * Returns the highest sequence number of an id's events or snapshots, or the revision of its state. Empty if the store has no data for the id.
    */
   OptionalLong highest(String id);
 
-  /** Stores the items, except for those that an interrupted call has stored. */
+  /** Stores the items, skipping those that an earlier, interrupted call has stored. */
   void write(Items items);
 
-  /** Returns an item without what this store cannot show after it was written and read again. */
+  /** Normalizes an item for comparison, by removing the fields that cannot be read back from this store. */
   default Item comparable(Item item) {
     return item;
   }

@@ -28,14 +28,13 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the other plug-ins: those of pekko-persistence-jdbc by their tables, and the rest through
- * Pekko.
+ * Opens the plug-ins that a migration copies from or to. pekko-persistence-jdbc is accessed with SQL, and all other plug-ins through Pekko's interfaces.
  */
 final class OtherStores implements AutoCloseable {
   private static final String JDBC = "org.apache.pekko.persistence.jdbc.";
   private static final String BINDINGS = "event-adapter-bindings";
 
-  /** Version 1.1.0 changed the type of its databases, with Slick 3.5. */
+  /** Version 1.1.0 is the minimum, because it moved to Slick 3.5, which has a different database type. */
   private static final Library JDBC_PLUGIN =
       new Library(
           "pekko-persistence-jdbc",

@@ -12,8 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@link MigrationLock}s of all partitions, used like one. They are changed in the order of the
- * partitions, so after an interruption the first one has the latest decision.
+ * Treats the {@link MigrationLock}s of all partitions as a single lock. The locks are changed in partition order, so after an interruption the first partition has the latest state.
  */
 final class PartitionLocks {
   private static final String ACTION = "change the journal's lock";
@@ -25,7 +24,7 @@ final class PartitionLocks {
     this.partitions = partitions;
   }
 
-  /** Reads the locks. If a complete import has opened only some of them, this opens the rest. */
+  /** Reads the locks. If a finished import has unlocked only some partitions, this unlocks the rest. */
   MigrationLock read() {
     locks.clear();
     for (JournalClient partition : partitions) {
@@ -43,7 +42,8 @@ final class PartitionLocks {
   MigrationLock change(Mode mode, String other) {
     for (int i = 0; i < partitions.size(); i++) {
       if (!tryChange(i, mode, other)) {
-        // Backwards, so that an interruption looks like one while the locks were being taken.
+        // Unlock in reverse order, so that a crash here leaves the same state as a crash
+        // while locking.
         for (int taken = i - 1; taken >= 0 && !mayHaveImportedItems(); taken--) {
           var unused = tryChange(taken, Mode.OPEN, "");
         }
@@ -56,7 +56,7 @@ final class PartitionLocks {
     return locks.get(0);
   }
 
-  /** An import copies nothing until it has the last lock. */
+  /** An import copies nothing until it has locked the last partition. */
   private boolean mayHaveImportedItems() {
     return locks.get(locks.size() - 1).mode() == Mode.IMPORT;
   }

@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /** Talks to a journal or a snapshot store with the messages that a persistent actor sends it. */
 record PluginActor(ExtendedActorSystem system, ActorRef plugin) {
   /**
-   * Sends a request, and returns the replies up to the first one that has no successor.
+   * Sends a request, and collects the replies until {@code hasSuccessor} is false for one.
    *
-   * @param last the class of that reply if the request succeeds
+   * @param last the expected class of the final reply
    */
   List<Object> ask(
       String action,
@@ -56,7 +56,7 @@ record PluginActor(ExtendedActorSystem system, ActorRef plugin) {
         ActorRef plugin, Predicate<Object> hasSuccessor, CompletableFuture<List<Object>> result) {
       this.hasSuccessor = hasSuccessor;
       this.result = result;
-      getContext().watch(plugin); // a plug-in that cannot start ends the request
+      getContext().watch(plugin); // fails the request if the plug-in cannot start
     }
 
     @Override

@@ -115,7 +115,7 @@ final class PluginEvents implements OtherStore {
         : event.withPayload(new Tagged(event.payload(), new TreeSet<>(tags)));
   }
 
-  /** A plug-in learns a sequence number only from an event, so one is written and deleted. */
+  /** Raises an id's highest sequence number by writing and deleting a dummy event. Plug-ins offer no other way. */
   private void raise(Item.Highest highest) {
     String id = highest.id();
     long number = highest.sequenceNr();
@@ -130,7 +130,7 @@ final class PluginEvents implements OtherStore {
         DeleteMessagesSuccess.class);
   }
 
-  /** Writes those of the events that are above the journal's highest sequence number. */
+  /** Writes the events, skipping those up to the target's highest sequence number. */
   private void append(String id, List<PersistentRepr> events) {
     long highest = PluginReplay.highest(journal, id);
     long last = events.get(events.size() - 1).sequenceNr();

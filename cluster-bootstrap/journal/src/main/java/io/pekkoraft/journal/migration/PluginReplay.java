@@ -14,10 +14,10 @@ import org.apache.pekko.persistence.PersistentRepr;
 final class PluginReplay {
   static final int PAGE = 64;
 
-  /** How many numbers a page covers after one that had no events. */
+  /** The number of sequence numbers that a page covers after an empty page. */
   private static final int PAGE_IN_GAP = 1024;
 
-  /** Is told of an event that cannot be read, and throws unless the replay may go on without it. */
+  /** Handles an unreadable event. It throws unless the replay may skip the event. */
   interface Unreadable {
     void accept(long sequenceNr, Throwable cause);
   }
@@ -31,7 +31,7 @@ final class PluginReplay {
   private long highest;
 
   /**
-   * @param dating returns consecutive events with their timestamps
+   * @param dating fills in the missing timestamps of consecutive events
    */
   PluginReplay(
       PluginActor journal,
@@ -57,8 +57,7 @@ final class PluginReplay {
   }
 
   /**
-   * Delivers all events. Pages are ranges of sequence numbers. With a limit on the count instead,
-   * an empty page would not prove the end, because a plug-in may count deleted events too.
+   * Delivers all events. Each page covers a range of sequence numbers. Paging by event count could end too early, because a plug-in may count deleted events and return an empty page.
    *
    * @return the highest sequence number if no delivered event has it, or else 0
    */
@@ -97,7 +96,7 @@ final class PluginReplay {
   }
 
   private void narrowDown(long from, long to, Throwable cause) {
-    highest = highest(journal, id); // fails if the trouble is with the database
+    highest = highest(journal, id); // throws if the database itself is failing
     if (from == to) {
       unreadable.accept(from, cause);
     } else {

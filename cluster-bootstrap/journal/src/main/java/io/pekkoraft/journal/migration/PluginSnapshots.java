@@ -54,8 +54,8 @@ record PluginSnapshots(
       found = OptionConverters.toJava(result.snapshot()).filter(it -> numberOf(it) <= upTo);
     }
     if (found.isPresent() && numberOf(found.get()) < upTo) {
-      // Some stores answer with an older snapshot if they cannot read the newest. Without one to
-      // fall back on, they fail.
+      // Some stores silently return an older snapshot if they cannot read the newest. Asking
+      // for only the newer range makes them report the failure.
       reply = ask(id, numberOf(found.get()) + 1, upTo);
     }
     if (!(reply instanceof SnapshotProtocol.LoadSnapshotFailed failed)) {

@@ -52,7 +52,7 @@ record PluginStates(
     return Blocking.await("read the durable state of '" + id + "'", store.getObject(id));
   }
 
-  /** Stores accept only the next revision, so the value is written once for each. */
+  /** Stores accept only consecutive revisions, so the value is written once for each revision. */
   @Override
   public void write(Items items) {
     items.forEach(

@@ -32,7 +32,7 @@ final class RaftReader {
   /** Reading in the order of the stamps keeps a page for each entity type in the heap. */
   private static final int MOST_TYPES = 256;
 
-  /** The partitions divide the page of an entity type among them. */
+  /** The number of events buffered for each entity type, divided among the partitions. */
   private static final int PAGE_EVENTS = 256;
 
   private final JournalClients clients;
@@ -41,7 +41,7 @@ final class RaftReader {
     this.clients = clients;
   }
 
-  /** The events come id by id, and then the highest numbers whose events are deleted. */
+  /** Delivers the events id by id, followed by an {@link Item.Highest} for each id whose last event is deleted. */
   void events(Consumer<Item> receiver) {
     scan(
             Table.EVENTS,
@@ -171,7 +171,7 @@ final class RaftReader {
                     }));
   }
 
-  /** The iterator of a flattened stream would load a whole partition into the heap. */
+  /** Concatenates the partitions' iterators. {@code Stream.flatMap} would buffer a whole partition in the heap. */
   private <T> Iterator<T> inEachPartition(Function<JournalClient, Iterator<T>> read) {
     Iterator<JournalClient> partitions = clients.all().iterator();
     return new Iterator<>() {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Writes imported items to the replicated journal, with a bounded number of bytes under way. */
+/** Writes imported items to the replicated journal, with a limit on the bytes in flight. */
 final class RaftWriter {
   private static final int BYTES = 384 << 10;
 
@@ -59,7 +59,7 @@ final class RaftWriter {
     }
   }
 
-  /** An event that is too large is sent alone, so that its failure names it. */
+  /** Adds an event to the batch. An oversized event is sent alone, so that the error identifies it. */
   private void gather(StampedEvent event) {
     long bytes =
         event.event().sizeBound() + new MigrationOperation.ImportEvents(List.of(event)).keyBytes();
@@ -70,7 +70,7 @@ final class RaftWriter {
     eventBytes += bytes;
   }
 
-  /** One batch of events is under way at a time, so none is stored after one that has failed. */
+  /** Only one batch of events is in flight at a time, so no batch is stored after a failed one. */
   private void sendEvents() {
     if (!events.isEmpty()) {
       awaitSent();

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Answers one request for stored data. It opens no id, so it deposes no running entity. */
+/** Answers one request for stored data. It does not take ownership of ids, so running entities can keep writing. */
 final class EntityReads {
   private static final int MOST_ITEMS = 1000;
 

@@ -30,19 +30,18 @@ import org.slf4j.LoggerFactory;
  * Erases some ids. It keeps no state, so an erasure that has not finished is simply repeated.
  *
  * <ol>
- *   <li>It opens each id under a fresh boot id, which deposes a running entity, and deletes its
- *       data.
+ *   <li>Each id is opened with a fresh boot id, which fences a running entity, and its data is deleted. The highest sequence number remains, so that a delayed write cannot restart the history.
  *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
- *   <li>No member needs the older entries now, so each node drops them and rewrites its log.
- *   <li>It checks that no partition has moved, and that nobody has written to the ids meanwhile.
+ *   <li>No member needs the older log entries now, so each node drops them and rewrites its log.
+ *   <li>A final check verifies that no partition has moved and no id was written meanwhile.
  * </ol>
  */
 final class EraseRun {
   private static final Logger LOG = LoggerFactory.getLogger(EraseRun.class);
   private static final int MOST_IDS = 1000;
-  private static final int AT_ONCE = 32;
+  private static final int PARALLELISM = 32;
 
-  /** What the journal has of an id. A deleted history or state leaves its number. */
+  /** The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion. */
   private record Traces(
       boolean hadEvents, boolean hadSnapshots, boolean hasRevision, boolean hasData) {}
 
@@ -76,7 +75,7 @@ final class EraseRun {
     return RequestScope.beforeChange(
             scope.each(
                 ids,
-                AT_ONCE,
+                PARALLELISM,
                 id ->
                     JournalInventory.requireUpgraded(scope.client(id))
                         .thenCompose(upgraded -> traces(id))))
@@ -121,7 +120,7 @@ final class EraseRun {
     LOG.info("Erasing {} ids in {} on request", ids.size(), groups);
     JournalClients clients = scope.journal().separateClients();
     return scope
-        .each(ids, AT_ONCE, id -> delete(clients.of(id), id, found.get(ids.indexOf(id))))
+        .each(ids, PARALLELISM, id -> delete(clients.of(id), id, found.get(ids.indexOf(id))))
         .whenComplete((done, failure) -> clients.close())
         .exceptionallyCompose(
             failure ->
@@ -138,7 +137,7 @@ final class EraseRun {
     if (traces.hadEvents()) {
       deleted = deleteAsOwner(client, id);
     } else if (traces.hadSnapshots()) {
-      // If its events are in another journal, no recovery would ever take the id back.
+      // Avoid taking ownership: an entity whose events are in another journal never reclaims it.
       deleted =
           client
               .deleteSnapshots(id, SnapshotCriteria.ALL)
@@ -152,8 +151,7 @@ final class EraseRun {
   }
 
   /**
-   * The events go first, because without their snapshot they could replay to a state that never
-   * was.
+   * Deletes the events first, because replaying them without their snapshot could give a wrong state.
    */
   private static CompletionStage<Void> deleteAsOwner(JournalClient client, String id) {
     return client
@@ -179,7 +177,7 @@ final class EraseRun {
             done ->
                 scope.each(
                     ids,
-                    AT_ONCE,
+                    PARALLELISM,
                     id ->
                         traces(id)
                             .thenApply(
@@ -201,7 +199,7 @@ final class EraseRun {
   /** Returns the nodes that have done the job. */
   private CompletionStage<List<String>> askHolders(NodeSurvey survey, OperatorJob job) {
     return scope
-        .each(survey.allHolders(), AT_ONCE, node -> ask(survey, node, job))
+        .each(survey.allHolders(), PARALLELISM, node -> ask(survey, node, job))
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 

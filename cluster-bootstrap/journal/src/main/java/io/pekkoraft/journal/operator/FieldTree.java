@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The immutable content of a request or an answer: named texts, longs, booleans, lists and further
+ * The immutable content of a request or an answer: named strings, longs, booleans, lists and nested
  * trees. A missing field reads as empty, 0 or false, so releases can add fields.
  */
 public record FieldTree(Map<String, Object> fields) {
   static final FieldTree EMPTY = new FieldTree(Map.of());
 
-  private static final int DEEPEST = 8;
+  private static final int MAX_DEPTH = 8;
 
   /** Returns a copy with one more field, unless the value is an empty {@code Optional}. */
   public FieldTree with(String name, Object value) {
@@ -107,7 +107,7 @@ public record FieldTree(Map<String, Object> fields) {
   }
 
   private static Object read(FieldInput in, int depth) {
-    if (depth > DEEPEST) {
+    if (depth > MAX_DEPTH) {
       throw new IllegalArgumentException("the content is nested too deeply");
     }
     return switch (in.getByte()) {

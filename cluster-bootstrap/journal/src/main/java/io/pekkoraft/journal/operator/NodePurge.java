@@ -29,9 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.Done;
 
-/** Removes the bytes of deleted data of some partitions from this node's files. */
+/** Physically removes the deleted data of the given partitions from this node's files. */
 final class NodePurge {
-  /** Lets followers get an entry before it is dropped, and lets the log delete what was dropped. */
+  /** Gives followers time to receive an entry before it is dropped, and the write-ahead log time to delete it afterwards. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final RequestScope scope;
@@ -57,7 +57,7 @@ final class NodePurge {
             scope.mayBlock());
   }
 
-  /** Copies that were kept for an operator may be the last ones of other data, so they stay. */
+  /** Reports copies that were set aside for the operator. They are not deleted, since they may hold the only copy of other data. */
   private void noteCopies(JournalPartition partition) {
     DataDirectory data = Objects.requireNonNull(scope.journal().localGroups().data());
     try {
@@ -108,7 +108,7 @@ final class NodePurge {
             });
   }
 
-  /** Returns how far each log of the partition goes. An earlier member may have left one too. */
+  /** Returns the highest sequence number of each of the partition's logs, including any that a former member left. */
   private static Map<String, Long> highestWritten(WalStore wal, JournalPartition partition) {
     Map<String, Long> marks = new TreeMap<>();
     wal.forEachId(
@@ -121,7 +121,7 @@ final class NodePurge {
     return marks;
   }
 
-  /** Cuts the member's log until the write-ahead log itself shows that the marks are deleted. */
+  /** Compacts the member's log repeatedly, until the write-ahead log has deleted all records up to the marks. */
   private CompletionStage<Done> drop(
       WalStore wal, JournalPartition partition, Map<String, Long> marks) {
     limit.check();
@@ -156,7 +156,7 @@ final class NodePurge {
             scope.mayBlock());
   }
 
-  /** A partition that has moved away leaves only a tombstone. Blocks. */
+  /** Returns whether a log holds at most a tombstone, as it does after its partition has moved away. Blocks. */
   private static boolean isErased(WalStore wal, String id) {
     List<EventRecord> first = new ArrayList<>();
     try {

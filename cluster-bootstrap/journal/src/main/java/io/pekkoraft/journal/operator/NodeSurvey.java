@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** The {@link LocalReport} of each node that answers. Each one names further nodes to ask. */
+/** Collects a {@link LocalReport} from every reachable node. Each report lists further nodes to ask. */
 final class NodeSurvey {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
@@ -85,7 +85,7 @@ final class NodeSurvey {
                     .map(it -> it.with("node", report.text("id"))));
   }
 
-  /** Returns what the leader says about a group, or else another member. */
+  /** Returns the group's status from the member with the highest term, preferring the leader. */
   private FieldTree view(String group) {
     return replicas(group)
         .max(
@@ -102,7 +102,7 @@ final class NodeSurvey {
         .toList();
   }
 
-  /** Returns the nodes that hold any of the journal's groups. A partition may have been on each. */
+  /** Returns the nodes that host any of the journal's groups. Each may have stored any partition in the past. */
   Set<String> allHolders() {
     Set<String> all = new TreeSet<>();
     groups().forEach(group -> all.addAll(holders(group)));

@@ -30,11 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests about the journal to other processes, and answers theirs. Thread-safe.
+ * Sends admin requests to other processes, and serves the requests that they send. Thread-safe.
  *
- * <p>Messages may be lost or come twice, and a purge may take hours. So a request is repeated until
- * it is answered. The receiver carries it out once, and answers each repetition with the result or
- * with a sign of life.
+ * <p>Messages can be lost or duplicated, and a purge can take hours. So the sender resends a request until it is answered. The receiver executes the request once, and answers each duplicate with the result or with {@code WORKING}.
  */
 public final class OperatorEndpoint implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorEndpoint.class);
@@ -42,7 +40,7 @@ public final class OperatorEndpoint implements Extension {
   private static final Duration REPEAT_EVERY = Duration.ofMillis(500);
   private static final int MOST_UNANSWERED = 20;
 
-  /** Longer than a sender goes on without hearing anything. */
+  /** How long a result is kept for duplicates. A sender that gets no replies gives up sooner. */
   private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
 
   private static final ExtensionId<OperatorEndpoint> ID =
@@ -79,7 +77,7 @@ public final class OperatorEndpoint implements Extension {
             .start(
                 Behaviors.receiveMessage(
                     message -> {
-                      hear(message);
+                      onMessage(message);
                       return Behaviors.same();
                     }),
                 NAME,
@@ -165,7 +163,7 @@ public final class OperatorEndpoint implements Extension {
     }
   }
 
-  private void hear(OperatorMessage message) {
+  private void onMessage(OperatorMessage message) {
     Call call = new Call(message.process(), message.number());
     FieldTree content = message.content();
     Waiting asked = waiting.get(call);
@@ -207,7 +205,7 @@ public final class OperatorEndpoint implements Extension {
                 answer -> {
                   answers.put(call, answer);
                   reply(call, answer);
-                  // A page is large, and can be read again.
+                  // Pages are not kept, because they are large and can safely be read again.
                   boolean isPage = request.fields().containsKey("limit");
                   scheduler.schedule(
                       isPage ? Duration.ZERO : KEEP_RESULT, () -> answers.remove(call));

@@ -19,7 +19,7 @@ public enum OperatorJob {
   SKIP,
   RESET,
   ERASE,
-  /** This one and the following ones concern only the node that gets them. */
+  /** This job and the following ones apply only to the receiving node. */
   REPORT,
   PURGE_STORES,
   PURGE_LOG;

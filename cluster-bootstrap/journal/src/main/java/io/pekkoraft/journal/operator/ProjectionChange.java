@@ -25,18 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses, resumes or moves a projection. Each of these is one change of its stored offset, whose
- * revision keeps any instance that was not told from overwriting it.
+ * Pauses, resumes, skips or resets a projection. Each operation writes a new revision of the stored offset, which fences any instance that is still running with the old revision.
  *
- * <p>The node that runs the projection makes the change between two runs, so that it takes effect
- * at once and no envelope is repeated. If there is no such node, this one makes it. A pause goes to
- * every such node, and succeeds only when no node that answers has a working handler.
+ * <p>The node that runs the projection stops it for the change, so that the change takes effect at once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is sent to every node that runs the projection, and succeeds only when the handler has stopped on all reachable nodes.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
 
   /** How long a change other than a pause waits for the handler. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(3);
 
   private final RequestScope scope;
   private final FieldTree request;
@@ -92,7 +89,7 @@ final class ProjectionChange {
   private CompletionStage<FieldTree> changeHere() {
     boolean pauses = job == OperatorJob.PAUSE;
     // A handler that finishes after the change cannot store its offset, so its events are repeated.
-    Duration patience = pauses ? scope.limit().left().dividedBy(2) : PATIENCE;
+    Duration patience = pauses ? scope.limit().left().dividedBy(2) : HANDLER_TIMEOUT;
     CompletionStage<Done> changed =
         running == null ? change() : running.whileStopped(this::change, moves(), patience);
     return changed.thenApply(
@@ -109,7 +106,7 @@ final class ProjectionChange {
         });
   }
 
-  /** A handler can outlive its actor, on a node that the projection has left. */
+  /** Waits on all nodes, because a handler may still be running where the projection's actor has stopped. */
   private CompletionStage<FieldTree> awaitHandlers(NodeSurvey survey, Set<String> hosts) {
     Set<String> nodes = new TreeSet<>(hosts);
     survey.reports().forEach(report -> nodes.add(report.text("address")));
@@ -230,7 +227,7 @@ final class ProjectionChange {
                     : afterAllParts(offset, page.items().get(0).stamp()));
   }
 
-  /** If an adapter splits an event, the offsets of all parts but the last lie before the event. */
+  /** Returns the offset after the whole stored event. If an adapter splits an event, only the last part has that offset. */
   private static Object afterAllParts(Object offset, long stamp) {
     boolean isOfEvent =
         offset instanceof TimestampOffset time

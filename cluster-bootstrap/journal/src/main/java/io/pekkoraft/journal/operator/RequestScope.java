@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** What the work on one request uses. */
+/** The context of one admin request. */
 record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit limit) {
   ActorSystem<?> system() {
     return limit.system();
@@ -31,32 +31,32 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
     return new Payloads((ExtendedActorSystem) system().classicSystem());
   }
 
-  /** For files and for the application's serializers. */
+  /** Returns the executor for file access and for the application's serializers. */
   Executor mayBlock() {
     return Completions.of(system()).executor();
   }
 
-  /** Marks the failures of a step that comes before any change. */
+  /** Wraps a step that precedes all changes, so that its failure reports that nothing was changed. */
   static <T> CompletionStage<T> beforeChange(CompletionStage<T> step) {
     return step.exceptionallyCompose(
         failure ->
             failedFuture(new JournalAdminException(OperatorEndpoint.describe(failure), false)));
   }
 
-  /** Takes a step for each item, so many at a time, and begins none after the limit. */
+  /** Runs a step for each item with the given parallelism. No step starts after the deadline. */
   <T, R> CompletionStage<List<R>> each(
-      Collection<T> items, int atOnce, Function<T, CompletionStage<R>> step) {
+      Collection<T> items, int parallelism, Function<T, CompletionStage<R>> step) {
     return run(
         Source.from(List.copyOf(items))
             .mapAsync(
-                atOnce,
+                parallelism,
                 item -> {
                   limit.check();
                   return step.apply(item);
                 }));
   }
 
-  /** Callbacks of the stream's own stage would run on the JVM's common pool. */
+  /** Collects a stream. The result completes on the system's dispatcher, so that callbacks do not run on the JVM's common pool. */
   <T> CompletionStage<List<T>> run(Source<T, ?> source) {
     return source
         .map(

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * What the journal has of a projection.
+ * The stored offset and pause flag of a projection.
  *
- * @param revision 0 if it has nothing
+ * @param revision 0 if nothing is stored
  * @param offset null if the projection begins with its first envelope
  */
 record StoredOffset(long revision, boolean isPaused, @Nullable SerializedValue offset) {
@@ -39,7 +39,7 @@ record StoredOffset(long revision, boolean isPaused, @Nullable SerializedValue o
     return new StoredOffset(revision, isPaused, other);
   }
 
-  /** Stores this as the next revision, which fails if somebody else was first. */
+  /** Stores this value as the next revision. Fails after a concurrent change. */
   CompletionStage<Void> write(RequestScope scope, ProjectionName name) {
     String id = name.persistenceId();
     JournalClient client = scope.client(id);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The time by which a request has to end. */
+/** The deadline of a request. */
 record TimeLimit(ActorSystem<?> system, long endNanos) {
   static final String OVER =
       "The request has not ended in time. Check the health of the journal, or allow more time.";
@@ -27,20 +27,20 @@ record TimeLimit(ActorSystem<?> system, long endNanos) {
     return Duration.ofNanos(Math.max(0, endNanos - TimeAndChance.of(system).monotonicNanos()));
   }
 
-  /** Returns the time for a step whose failure still has to be reported. */
+  /** Returns the remaining time, minus a margin for reporting a failure. */
   Duration mostOfIt() {
     Duration left = left();
     return left.minus(Collections.min(List.of(left.dividedBy(10), Duration.ofSeconds(10))));
   }
 
-  /** Ends work that nobody waits for any more. */
+  /** Throws if the deadline has passed, which stops the work of a timed-out request. */
   void check() {
     if (left().isZero()) {
       throw new CompletionException(new TimeoutException(OVER));
     }
   }
 
-  /** Fails the given stage itself when the time is over. */
+  /** Fails the given stage, not a copy of it, when the deadline passes. */
   <T> CompletableFuture<T> bound(CompletionStage<T> stage) {
     return Deadlines.fail(system, stage.toCompletableFuture(), left(), OVER);
   }

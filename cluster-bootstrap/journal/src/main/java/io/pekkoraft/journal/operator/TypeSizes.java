@@ -14,11 +14,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Adds up the stored items by entity type. It reads one page at a time, to spare the members. */
+/** Adds up the stored items by entity type. It reads one page at a time, to limit the load on the members. */
 final class TypeSizes {
   private static final int MOST_TYPES = 1000;
 
-  /** No entity type has a bar in it. */
+  /** The name for all types beyond the limit. No real entity type contains a {@code |}. */
   private static final String OTHER = "|other";
 
   private static final class Sum {

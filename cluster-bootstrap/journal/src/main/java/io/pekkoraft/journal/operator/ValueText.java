@@ -15,7 +15,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a stored value with the application's serializers. */
+/** Renders a stored value as text, using the application's serializers. */
 final class ValueText {
   private static final int MOST_CHARS = 256 << 10;
   private static final int MOST_REMARK_CHARS = 500;
@@ -58,7 +58,7 @@ final class ValueText {
                             .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
   }
 
-  /** Uses the serializer's own mapper, also for CBOR. The journal does not depend on Jackson. */
+  /** Renders JSON with the serializer's own mapper, even for CBOR. Reflection avoids a dependency on Jackson. */
   private static Optional<String> json(Serializer serializer, Object object) {
     if (!serializer.getClass().getName().startsWith(JACKSON)) {
       return Optional.empty();
@@ -94,7 +94,7 @@ final class ValueText {
     if (offset instanceof Sequence sequence) {
       return Long.toString(sequence.value());
     } else if (offset instanceof TimestampOffset time) {
-      return time.timestamp().toString(); // the rest names entities
+      return time.timestamp().toString(); // omits the entity ids in the offset
     }
     return offset == null ? "unknown" : brief(offset);
   }

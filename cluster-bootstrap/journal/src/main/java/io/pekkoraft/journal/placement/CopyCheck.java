@@ -15,8 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks the members of a partition whether their copies work. Their leader knows only their logs,
- * and a log can be complete beside a store that has failed or is far behind.
+ * Asks the members of a partition whether their replicas are ready. The leader tracks only their logs, and a member with a complete log can still have a failed or lagging store.
  */
 record CopyCheck(RemoteAdmin admin, AddressBook book) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -4,11 +4,9 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * An empty file in the data directory of a node that has started without any data of the journal.
- * It is removed once the node has seen all partitions in the table. A node forms partitions only if
- * it has the mark, is a founder of the placement group, and finds them missing in the table. So the
- * partitions need no permission of their own, and neither lost disks nor a lost table bring back
- * empty ones. A founder that has lost its disk still counts, because the others wait for it.
+ * An empty marker file that allows a node to form the journal's partitions. It is created when the node starts without journal data, and removed once the placement table lists all partitions.
+ *
+ * <p>A node forms a partition only if it has the marker, is a founder of the placement group, and finds the partition missing in the table. So a lost disk or a lost table cannot re-create empty partitions, and they need no separate permission to form. A founder that has lost its disk still takes part, because the other founders wait for it.
  */
 public final class FounderMark {
   private final Storage directory;

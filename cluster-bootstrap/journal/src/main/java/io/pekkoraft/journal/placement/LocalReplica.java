@@ -5,12 +5,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** This process's copy of one partition, which may come and go. Its methods may block. */
+/** This process's replica of one partition, which the placement creates and deletes. Methods may block. */
 public interface LocalReplica {
   /** The name of the partition's group. */
   String name();
 
-  /** Returns the member, even if it has stopped; null if there is no copy here. */
+  /** Returns the member, even if it has stopped; null if this process has no replica. */
   @Nullable LocalMember hosted();
 
   /** Starts a member that forms the partition with the other listed members. */
@@ -22,7 +22,7 @@ public interface LocalReplica {
   /** Sets whether this process's requests go to its own member. */
   void useOwnMember(boolean uses);
 
-  /** Lets only this epoch, and those that replace it, serve this process's requests. */
+  /** Restricts this process's requests to the given epoch and its successors. */
   void expectEpoch(long epoch);
 
   /** Deletes the log and the store of the member, which has stopped. */

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the leader of a partition does for placement, as pure functions of its status and the table.
- * It remembers nothing, so any later leader continues a move.
+ * The placement decisions of a partition's leader, as pure functions of its status and the table. There is no other state, so a new leader can continue a move.
  */
 final class MoveRule {
   private MoveRule() {}
@@ -36,7 +35,7 @@ final class MoveRule {
                 .orElse(null));
   }
 
-  /** A member that returns with an empty disk counts, although it does not vote yet. */
+  /** Returns the nodes with a replica, including any that rejoined with an empty disk and cannot vote yet. */
   private static List<NodeId> holders(Configuration members) {
     return members.members().stream()
         .filter(member -> !member.onlyLearns())
@@ -45,7 +44,7 @@ final class MoveRule {
   }
 
   /**
-   * Returns the members that the leader should change to, which may be the present ones.
+   * Returns the configuration that the leader should change to, which may be the current one.
    *
    * @param ready the result of a {@link CopyCheck}; it matters only while the partition moves
    */
@@ -60,7 +59,7 @@ final class MoveRule {
     NodeId dropped = move.to() == null ? from : null;
     for (Member learner : present.learners()) {
       if (learner.onlyLearns() && !learner.id().equals(move.to())) {
-        return present.without(learner.id()); // its move was given up
+        return present.without(learner.id()); // the target of an abandoned move
       }
       boolean isReady = ready.contains(learner.id());
       if (isReady && learner.onlyLearns()) {
@@ -68,10 +67,10 @@ final class MoveRule {
       }
       boolean answers = progressOf(leader, learner.id()).isPresent();
       if (answers && !learner.onlyLearns() && !present.hasVoters(wanted)) {
-        return present.withVoter(learner); // its return was interrupted
+        return present.withVoter(learner); // completes an interrupted rejoin
       }
       if (isReady && dropped != null && !isSurplus(dropped, leader, ready, wanted)) {
-        return present.withVoter(learner).without(dropped); // the surplus copy is a standby's
+        return present.withVoter(learner).without(dropped); // a standby replaces the voter
       }
     }
     return dropped != null && isSurplus(dropped, leader, ready, wanted)
@@ -79,7 +78,7 @@ final class MoveRule {
         : present;
   }
 
-  /** The planner knows which processes are up, but only the leader knows which replicas work. */
+  /** Returns whether a replica can be dropped safely. The planner knows only which nodes are up, not which replicas work. */
   private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
     Configuration members = leader.configuration();
     boolean votes = members.isVoter(id) && progressOf(leader, id).isPresent();

@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does a member process's part of the placement, in rounds that never overlap. A round reads the
- * table, lets each {@link ReplicaKeeper} follow it, and writes back what this process knows better.
+ * Runs the placement on one node, in rounds that never overlap. A round reads the table, lets each {@link ReplicaKeeper} act on it, and writes back this node's updates.
  */
 public final class PlacementAgent {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementAgent.class);
@@ -31,8 +30,8 @@ public final class PlacementAgent {
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** If no table can be read for so long after the start, its group probably has no majority. */
-  private static final Duration WITHOUT_TABLE = Duration.ofSeconds(10);
+  /** If the table cannot be read for this long after startup, its group probably has no majority. */
+  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessContext here;
   private final LocalMember member;
@@ -45,14 +44,14 @@ public final class PlacementAgent {
   private final Set<String> partitions;
   private final long startNanos;
   private volatile boolean hasReadTable;
-  private volatile String whyUnfit = "";
+  private volatile String configurationError = "";
   private final AtomicLong movesGivenUp = new AtomicLong();
   private volatile long stalledNanos;
   private Planner planner = new Planner(0);
 
   /**
    * @param member this process's member of the placement group
-   * @param settings what this node registers
+   * @param settings this node's entry for the table
    */
   public PlacementAgent(
       ProcessContext here,
@@ -77,7 +76,7 @@ public final class PlacementAgent {
             .toList();
   }
 
-  /** Takes rounds until the actor system ends, or the journal is recovered without this node. */
+  /** Runs rounds until the actor system terminates, or the journal is recovered without this node. */
   public void start() {
     scheduler.schedule(BUSY_PAUSE, this::round);
   }
@@ -110,7 +109,7 @@ public final class PlacementAgent {
   /** Completes with the pause before the next round. */
   private CompletionStage<Duration> follow(PlacementTable table) {
     if (!partitions.containsAll(table.partitions().keySet())) {
-      whyUnfit =
+      configurationError =
           "pekko-raft.journal.partitions is %d here, but the journal has another number. Set the number of its first start"
               .formatted(partitions.size());
       return CompletableFuture.completedFuture(IDLE_PAUSE);
@@ -139,7 +138,7 @@ public final class PlacementAgent {
     return founder.isSet() && member.isFounder();
   }
 
-  /** A process that only learns stores no partitions. */
+  /** Adds this node to the table, unless it is configured as a learner and has no replicas. */
   private PlacementTable registered(PlacementTable table) {
     return here.configuration().learner() && !table.holdsAny(self)
         ? table
@@ -202,18 +201,18 @@ public final class PlacementAgent {
   }
 
   /**
-   * Returns the health of the replicas that this node should have, with the reason of the worst.
+   * Returns the worst health among the replicas that this node should have.
    *
-   * @param hasKeptDisk whether the data directory can say which those are, if the table cannot
+   * @param hasKeptDisk whether the data directory can be trusted to list those replicas if the table is unavailable
    */
   public CompletionStage<RaftHealth> health(boolean hasKeptDisk) {
-    if (!whyUnfit.isEmpty()) {
-      return CompletableFuture.completedFuture(new RaftHealth(true, false, whyUnfit));
+    if (!configurationError.isEmpty()) {
+      return CompletableFuture.completedFuture(new RaftHealth(true, false, configurationError));
     }
     boolean trustsDisk =
         hasKeptDisk
             && !hasReadTable
-            && scheduler.monotonicNanos() - startNanos >= WITHOUT_TABLE.toNanos();
+            && scheduler.monotonicNanos() - startNanos >= TABLE_TIMEOUT.toNanos();
     CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
     for (ReplicaKeeper keeper : keepers) {
       all =

@@ -10,12 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Holds the {@link PlacementTable}. Its only command replaces the table if that is still the
- * expected one. The rules run outside, so members of different versions cannot disagree on the
- * state.
+ * The state machine that holds the {@link PlacementTable}. Its only command is a compare-and-set of the whole table. The placement rules run outside the state machine, so members of different releases cannot diverge.
  *
- * <p>Its version changes nothing here, and is that of the journal. Every storage node is a member,
- * so it tells which version the partitions may use and still move to any node.
+ * <p>The state machine version has no effect on this class, but caps the version of the partitions. Every storage node is a member of this group, so the target of any move supports that version.
  */
 public final class PlacementMachine implements SystemMachine {
   private byte[] table = TableFormat.encode(PlacementTable.EMPTY);
@@ -42,7 +39,7 @@ public final class PlacementMachine implements SystemMachine {
     this.version = version;
   }
 
-  /** Returns the version that is in force. Any thread may ask. */
+  /** Returns the active state machine version. Thread-safe. */
   public int version() {
     return version;
   }
@@ -59,7 +56,7 @@ public final class PlacementMachine implements SystemMachine {
               TableFormat.decode(Arrays.copyOfRange(command, table.length, command.length)));
       return new byte[] {1};
     } catch (IllegalArgumentException noTable) {
-      return new byte[] {0}; // also if the expected table has more lines than this one
+      return new byte[] {0}; // also if the current table is only a prefix of the expected one
     }
   }
 

@@ -18,18 +18,16 @@ import java.util.stream.Stream;
 /**
  * Chooses the next move, as a pure function of the table and of the nodes that are up.
  *
- * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most. So the
- * moves come to an end. The cost does not depend on which nodes are up, so a failure causes no
- * move.
+ * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most, so the sequence of moves terminates. The cost does not depend on which nodes are up, so a node failure causes no move.
  */
 public final class PlacementRule {
 
   /**
-   * What is wrong with a placement, in the order of importance.
+   * The defects of a placement, the most important first.
    *
    * @param missing replicas that partitions lack
    * @param retired replicas on retired nodes
-   * @param surplus replicas that partitions have too many
+   * @param surplus replicas beyond the configured number
    * @param sameZone pairs of replicas of one partition that share a zone
    * @param sameNode pairs of replicas that share a node
    */
@@ -147,7 +145,7 @@ public final class PlacementRule {
     return cost(move.appliedTo(present), present).minus(cost(present, present));
   }
 
-  /** Returns what a partition would cost on {@code holders} instead of the present ones. */
+  /** Returns the cost of storing a partition on {@code holders} instead of on its current nodes. */
   private Cost cost(List<NodeId> holders, List<NodeId> present) {
     int retired = 0;
     int sameZone = 0;

@@ -8,8 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage nodes, where the partitions were last seen, and the move that is under way. The table
- * only follows the partitions: their own logs say who their members are. It is immutable.
+ * The storage nodes, the last reported location of each partition, and the current move. The table is not authoritative: each partition's own log determines its members. Immutable.
  *
  * @param partitions by the name of the group; a partition is missing until its leader has reported
  * @param progress null until the target of the move has joined the partition
@@ -22,7 +21,7 @@ public record PlacementTable(
   static final PlacementTable EMPTY = new PlacementTable(Map.of(), Map.of(), null, null);
 
   /**
-   * A node as it has registered itself.
+   * The registration of a storage node.
    *
    * @param replicas its value of {@code pekko-raft.journal.replicas}
    */
@@ -32,10 +31,10 @@ public record PlacementTable(
     }
   }
 
-  /** What the leader of a partition has reported. The target of a move is no holder yet. */
+  /** A partition's replicas, as its leader reported them. The target of an unfinished move is not included. */
   public record Replicas(long epoch, List<NodeId> holders) {}
 
-  /** What the target of the move still lacks. */
+  /** The log entries and snapshot bytes that the target of the move still has to fetch. */
   public record Progress(long entries, long snapshotBytes) {}
 
   public PlacementTable {
@@ -43,7 +42,7 @@ public record PlacementTable(
     partitions = Collections.unmodifiableMap(new TreeMap<>(partitions));
   }
 
-  /** The greatest setting counts, so no replica is dropped until all nodes ask for fewer. */
+  /** Returns the highest replica count that any node has configured, so that replicas are dropped only when all nodes agree. */
   public int wantedReplicas() {
     return nodes.values().stream()
         .filter(node -> !node.isRetired())
@@ -72,14 +71,14 @@ public record PlacementTable(
     return node != null && node.isRetired();
   }
 
-  /** Returns the move of this partition, which has neither source nor target if there is none. */
+  /** Returns the partition's current move, or a move with null source and target if it is not moving. */
   Move moveOf(String partition) {
     return move != null && move.partition().equals(partition)
         ? move
         : new Move(partition, null, null);
   }
 
-  /** Returns a copy with this entry for a node, or with none if it is null. */
+  /** Returns a copy with the node's entry replaced, or removed if {@code node} is null. */
   PlacementTable withNode(NodeId id, @Nullable StorageNode node) {
     Map<NodeId, StorageNode> next = new TreeMap<>(nodes);
     if (node == null) {
@@ -105,7 +104,7 @@ public record PlacementTable(
   }
 
   /**
-   * Returns a copy in which a node is retired, or is not.
+   * Returns a copy in which a node is retired or reinstated.
    *
    * @throws IllegalArgumentException if there is no such storage node
    * @throws IllegalStateException if too few nodes would remain

@@ -15,33 +15,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins, ends and gives up moves during one term of the placement group's leader. There is one
- * move at a time, so it makes way if it does not advance, and if it only balances while a repair is
- * due.
+ * Starts, finishes and abandons moves during one term of the placement group's leader. Only one move runs at a time. Therefore a stalled move is replaced by another, and a move that only rebalances is replaced when a repair is needed.
  */
 final class Planner {
-  /** A move is given up if its target is silent, or has not joined the partition, for this long. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  /** A move is abandoned if its target does not respond, or has not joined the partition, for this long. */
+  private static final long TARGET_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long LONGEST_STALL_NANOS = Duration.ofDays(1).toNanos();
 
   private final long term;
   private final Map<NodeId, Long> answeredNanos = new HashMap<>();
 
-  /** Partitions whose moves did not begin. The others go first. */
+  /** Partitions whose moves failed to start. Other partitions are tried first. */
   private final Set<String> postponed = new HashSet<>();
 
-  /** Moves that did not advance, without their sources. The others go first too. */
+  /** Moves that stalled, identified by partition and target. Other moves are tried first. */
   private final Set<Move> stuck = new HashSet<>();
 
-  /** The targets of moves that were given up, until a move to them ends otherwise. */
+  /** The targets of abandoned moves. A node is removed when a move to it succeeds. */
   private final Set<NodeId> avoided = new HashSet<>();
 
   /**
-   * How long a move that has begun may stand still. It doubles each time that one was given up,
+   * How long a started move may make no progress. The limit doubles after each abandoned move,
    * because a source shows no progress while it prepares a large snapshot.
    */
-  private long stallNanos = 2 * PATIENCE_NANOS;
+  private long stallNanos = 2 * TARGET_TIMEOUT_NANOS;
 
   private @Nullable Move watched;
   private @Nullable Progress best;
@@ -77,7 +75,7 @@ final class Planner {
     PlacementTable table = present;
     Set<NodeId> recent = new HashSet<>();
     for (NodeId id : present.nodes().keySet()) {
-      if (nowNanos - answeredNanos.computeIfAbsent(id, first -> nowNanos) < PATIENCE_NANOS) {
+      if (nowNanos - answeredNanos.computeIfAbsent(id, first -> nowNanos) < TARGET_TIMEOUT_NANOS) {
         recent.add(id);
       } else if (!table.holdsAny(id)
           && members.stream().noneMatch(one -> one.member().equals(id))) {
@@ -95,7 +93,7 @@ final class Planner {
       }
       return table.withMove(next(new Input(table, answering)));
     }
-    if (nowNanos - answersSinceNanos >= PATIENCE_NANOS) {
+    if (nowNanos - answersSinceNanos >= TARGET_TIMEOUT_NANOS) {
       postponed.add(move.partition());
       giveUp(move);
       return table.withMove(next(new Input(table, answering)));
@@ -107,7 +105,7 @@ final class Planner {
     return replaced(table, move, isStuck, new PlacementRule(table, answering));
   }
 
-  /** A move goes on if there is no other, since it would lose what it has fetched. */
+  /** Replaces the move if there is an alternative. Otherwise it continues, so that the target keeps the data already fetched. */
   private PlacementTable replaced(
       PlacementTable table, Move move, boolean isStuck, PlacementRule rule) {
     Move other =
@@ -130,7 +128,7 @@ final class Planner {
     return table.withMove(other);
   }
 
-  /** Saves the search through all moves in each round. */
+  /** A cheap filter that avoids evaluating every possible move in each round. */
   private static boolean mayRepair(PlacementTable table, Move move) {
     return move.from() == null || table.isRetired(move.from());
   }
@@ -154,7 +152,7 @@ final class Planner {
     }
   }
 
-  /** The lag of a target that applies nothing goes up and down, so only a new low is progress. */
+  /** Tracks the move's progress. Only a new minimum of the lag counts, because even a stuck target's lag fluctuates. */
   private void watch(PlacementTable table, long nowNanos) {
     Progress now = table.progress();
     if (!Objects.equals(table.move(), watched)) {
@@ -198,7 +196,7 @@ final class Planner {
     if (next == null) {
       idle = postponed.isEmpty() && stuck.isEmpty() ? input : null;
       if (idle != null) {
-        stallNanos = 2 * PATIENCE_NANOS;
+        stallNanos = 2 * TARGET_TIMEOUT_NANOS;
       }
       postponed.clear();
       stuck.clear();

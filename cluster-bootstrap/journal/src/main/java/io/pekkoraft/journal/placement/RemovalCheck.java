@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the leader of a partition whether it has gone on without this node. */
+/** Asks the leader of a partition whether this node has been removed from the group. */
 record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Completes with true if one of the given nodes leads the partition, and confirms that its
-   * committed members do not include this node.
+   * committed configuration does not include this node.
    *
    * @param hasLog whether the data directory holds a log of this node's member
    */
@@ -45,8 +45,7 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   }
 
   /**
-   * A leader of another epoch may lack this node's data, and one of an earlier term may have missed
-   * its admission.
+   * Returns whether the leader's status shows that this node was removed. A leader of another epoch is not trusted, because it may lack this node's data. Neither is a leader of an earlier term, which may not know that this node was added.
    */
   static boolean excludes(RaftStatus leader, RaftStatus own, boolean hasLog) {
     boolean isSameEpoch = leader.group().equals(own.group());
@@ -56,7 +55,7 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
         && (!hasLog || (isSameEpoch && knowsAsMuch));
   }
 
-  /** A change to the same members writes nothing, and succeeds once they are committed. */
+  /** Requests a no-op membership change, which writes nothing and succeeds once the configuration is committed. */
   private CompletionStage<Boolean> isCommitted(String address, RaftStatus leader) {
     Configuration members = leader.configuration();
     return admin

@@ -21,15 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and deletes this node's copy of one partition, and changes the partition's members while
- * that copy leads. The table is enough to start a copy, but a deletion needs a {@link
- * RemovalCheck}.
+ * Starts and deletes this node's replica of one partition, and changes the partition's membership while that replica is the leader. An entry in the placement table is enough to start a replica, but a deletion also needs a {@link RemovalCheck}.
  */
 final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** A member that is not ready for so many rounds may have missed its own removal. */
+  /** A member that is not ready for this many rounds may have missed its own removal. */
   private static final int ROUNDS_UNTIL_CHECK = 20;
 
   private final LocalReplica replica;
@@ -41,7 +39,7 @@ final class ReplicaKeeper {
   private int roundsNotReady;
   private int roundsReplaced;
 
-  /** False while the copy here only arrives or leaves, and if there should be none. */
+  /** False if this node should have no replica, or if the replica is still moving in or out. */
   private volatile boolean isHolder = true;
 
   private volatile String whyForeign = "";
@@ -64,7 +62,7 @@ final class ReplicaKeeper {
     return replica.name();
   }
 
-  /** Empty if there is no copy here. */
+  /** Returns the local member's status; empty if this node has no replica. */
   CompletionStage<Optional<RaftStatus>> status() {
     LocalMember member = replica.hosted();
     return member == null
@@ -72,7 +70,7 @@ final class ReplicaKeeper {
         : member.status().thenApply(Optional::of);
   }
 
-  /** Returns the table with what this node has to report of the partition. */
+  /** Returns the table updated with the partition's status, if the local member is the leader. */
   PlacementTable report(PlacementTable table, RaftStatus own) {
     return own.role() == RaftStatus.Role.LEADER && !isForeign(table, own.group())
         ? MoveRule.report(table, own)
@@ -103,8 +101,7 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Stops and keeps the copy after the present step, because the journal was recovered without this
-   * node. The copy may still have a majority, and would then never find that out by itself.
+   * Stops the replica after the current step and keeps its data. Called when the journal was recovered without this node. The old group may still have a majority, and would then never notice that it was replaced.
    */
   void stopForGood() {
     work =
@@ -141,7 +138,7 @@ final class ReplicaKeeper {
     }
     if (isForeign(table, own.group())) {
       replica.useOwnMember(false);
-      // The leader of a partition that was repaired alone tells its old members to rejoin.
+      // If only this partition was recovered, its new leader tells the old members to rejoin.
       long epoch = Objects.requireNonNull(table.partitions().get(name())).epoch();
       boolean mayRejoin = GroupIdentity.replaces(epoch, own.group().incarnation());
       return mayRejoin && ++roundsReplaced < ROUNDS_UNTIL_CHECK
@@ -180,7 +177,7 @@ final class ReplicaKeeper {
     return member.stop(TIMEOUT).thenComposeAsync(stopped -> replica.delete(), mayBlock);
   }
 
-  /** Whether the table knows another group of this name, which this one has not replaced. */
+  /** Returns whether the table lists another epoch of this partition, and the local epoch is not its successor. */
   private boolean isForeign(PlacementTable table, GroupIdentity own) {
     Replicas known = table.partitions().get(name());
     return known != null
@@ -189,8 +186,7 @@ final class ReplicaKeeper {
   }
 
   /**
-   * The epoch that the table means. After a restore under another cluster name, it names the
-   * original's epoch until the partition's leader has reported.
+   * Returns the partition's epoch according to the table. After a restore under another cluster name, the table still has the original cluster's epoch until the leader reports, so that epoch is translated.
    */
   private static long epochOf(Replicas known, String cluster, long own) {
     long ofCopy = GroupIdentity.copiedTo(cluster, known.epoch());
@@ -224,9 +220,9 @@ final class ReplicaKeeper {
   }
 
   /**
-   * A copy that arrives or leaves does not count.
+   * Returns the replica's health. A replica that is moving in or out counts as healthy.
    *
-   * @param trustsDisk whether a node without a copy is taken to need none
+   * @param trustsDisk whether to assume that a node without a replica needs none
    */
   CompletionStage<RaftHealth> health(boolean trustsDisk) {
     return status()

@@ -60,7 +60,7 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
             .thenCompose(TableClient::tableOf));
   }
 
-  /** If it succeeds, its result is the new table. */
+  /** Makes one attempt. A successful outcome contains the encoded new table. */
   private CompletionStage<Outcome> attempt(UnaryOperator<PlacementTable> change, Duration timeout) {
     long endNanos = scheduler.monotonicNanos() + timeout.toNanos();
     return group

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the section with which one of the plug-ins is started. Users of other plug-ins keep data
- * apart by copying a section and changing where it stores. An actor system has only one replicated
- * journal, so such a copy would mix its data with that of the original.
+ * Checks a plug-in's configuration section. With other persistence plug-ins, users separate data by copying a section and changing its storage location. An actor system has only one replicated journal, so a copied section would silently share its data with the original.
  */
 public final class CopiedSection {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedSection.class);
@@ -34,8 +32,7 @@ public final class CopiedSection {
   }
 
   /**
-   * Warns of the journal's settings that the copy changes in vain, and returns a refusal if it
-   * names another group.
+   * Logs a warning if the copy overrides journal settings, which has no effect. Returns an exception if the copy names a different group.
    *
    * @param path the id of the plug-in
    */
@@ -46,7 +43,8 @@ public final class CopiedSection {
     List<String> keys = ConfigUtil.splitPath(path);
     if (keys.size() > 1) {
       String parent = ConfigUtil.joinPath(keys.subList(0, keys.size() - 1));
-      // An application's own section may have a plug-in beside unrelated keys of the same names.
+      // Check the parent only if it is a copy of the journal's section. Any other section may
+      // have unrelated keys with the same names.
       if (all.hasPath(parent + ".commands-in-flight")) {
         changes(journal, all.getConfig(parent), parent).forEach(changed::putIfAbsent);
       }
@@ -60,7 +58,7 @@ public final class CopiedSection {
                   .formatted(path, changed.get(GROUP), JOURNAL)));
     }
     if (!all.hasPath(path)) {
-      // Pekko shows such a plug-in only its own section, and not the one that may name a group.
+      // Pekko passes only the plug-in's own section, so its parent cannot be checked.
       LOG.warn(
           "The plugin '{}' is configured at run time. It shares the data and the settings of {},"
               + " even if its configuration names another group.",
@@ -76,7 +74,7 @@ public final class CopiedSection {
     return Optional.empty();
   }
 
-  /** Maps each setting of the journal that has another value in the copy to its path there. */
+  /** Returns the journal settings that the copy overrides, each mapped to its full path in the copy. */
   private static Map<String, String> changes(Config journal, Config copy, String path) {
     Map<String, String> changed = new TreeMap<>();
     journal

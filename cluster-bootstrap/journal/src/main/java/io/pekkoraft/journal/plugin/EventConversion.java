@@ -11,8 +11,7 @@ import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Converts Pekko's events to those of the journal and back. It applies no event adapters. A result
- * ends as those of {@link Payloads} do.
+ * Converts between Pekko's events and stored events, without applying event adapters. The returned futures complete or fail as described in {@link Payloads}.
  */
 public final class EventConversion {
   private final Payloads payloads;
@@ -47,7 +46,7 @@ public final class EventConversion {
         : List.of();
   }
 
-  /** The payload comes without its tags, as from any journal. */
+  /** Converts a stored event. As in other journals, the payload is not wrapped in {@code Tagged}. */
   public CompletableFuture<PersistentRepr> toPersistent(String persistenceId, EntityEvent stored) {
     CompletableFuture<PersistentRepr> event =
         payloads

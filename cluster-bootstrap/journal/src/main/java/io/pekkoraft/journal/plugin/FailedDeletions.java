@@ -6,14 +6,11 @@ import java.util.Set;
 /**
  * The deletions of durable states that have failed on this node. Thread-safe.
  *
- * <p>A {@code DurableStateBehavior} goes on as if its deletion had succeeded, so its next change
- * has the revision after that of the deletion. That change must not overwrite what another instance
- * has stored in place of the tombstone. Pekko does not say which instance makes a change, so this
- * node refuses that revision to all of them.
+ * <p>A {@code DurableStateBehavior} assumes that its deletion at revision n has succeeded, and writes revision n + 1 next. If another instance has stored revision n instead, that write would overwrite its state. Pekko does not say which instance is writing, so this node refuses revision n + 1 for all instances.
  */
 final class FailedDeletions {
   /** The oldest deletions beyond this number are forgotten. */
-  private static final int MOST = 10_000;
+  private static final int MAX_DELETIONS = 10_000;
 
   private record Deletion(String id, long revision) {}
 
@@ -21,7 +18,7 @@ final class FailedDeletions {
 
   synchronized void add(String id, long revision) {
     deletions.add(new Deletion(id, revision));
-    if (deletions.size() > MOST) {
+    if (deletions.size() > MAX_DELETIONS) {
       deletions.remove(deletions.iterator().next());
     }
   }
@@ -32,8 +29,7 @@ final class FailedDeletions {
   }
 
   /**
-   * Returns whether an instance that recovers this revision would run into a refusal. That is its
-   * first change if another writer came before the deletion, and its second if nobody did.
+   * Returns whether an instance that recovers the stored revision would reach a refused one. Its first write is refused if another writer has taken the deletion's revision, and otherwise its second write is.
    */
   synchronized boolean obstructs(String id, long stored) {
     return refuses(id, stored + 1) || refuses(id, stored + 2);

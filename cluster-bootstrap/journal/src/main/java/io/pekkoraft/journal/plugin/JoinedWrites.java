@@ -56,9 +56,9 @@ final class JoinedWrites {
   }
 
   /**
-   * Sends each write when the one before is stored, so that a failure leaves no hole.
+   * Sends each write after the previous one is stored, so that a failure leaves no gap.
    *
-   * @param allSent runs when the last write is with the client
+   * @param allSent runs when the last write has been passed to the client
    * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}
    */
   CompletionStage<Void> send(Runnable allSent, Executor afterBurst) {

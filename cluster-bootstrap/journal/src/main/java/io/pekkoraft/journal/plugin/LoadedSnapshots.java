@@ -9,10 +9,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers how a recovery has loaded its snapshot, until it replays its events. Only the snapshot
- * store learns this, but the journal needs it: the criteria tell a {@link PagedReplay} whether it
- * may leave out deleted events, and the epoch tells whether the snapshot and the events belong to
- * one history. Thread-safe.
+ * Passes the details of a recovery's snapshot load from the snapshot store to the journal plug-in. {@link PagedReplay} needs the selection criteria to decide whether it may skip deleted events. The epoch shows whether the journal was restored between the load and the replay. Thread-safe.
  */
 final class LoadedSnapshots implements Extension {
   /** No replay follows if the entity stops or has another journal, so old loads are forgotten. */
@@ -28,7 +25,7 @@ final class LoadedSnapshots implements Extension {
 
   private record Load(String id, long sequenceNr) {}
 
-  /** Two instances of an entity can recover at the same time. */
+  /** Loads are counted, because two instances of an entity can recover at the same time. */
   private record Recoveries(SnapshotCriteria criteria, long epoch, long count) {}
 
   private final Map<Load, Recoveries> loads = new LinkedHashMap<>();
@@ -40,7 +37,7 @@ final class LoadedSnapshots implements Extension {
   }
 
   /**
-   * @param sequenceNr that of the snapshot that was found, or 0 if there was none
+   * @param sequenceNr the sequence number of the loaded snapshot, or 0 if there was none
    * @param epoch the epoch in which it was found, or 0 if there was none
    */
   synchronized void add(String id, long sequenceNr, SnapshotCriteria criteria, long epoch) {
@@ -52,13 +49,13 @@ final class LoadedSnapshots implements Extension {
     }
   }
 
-  /** Whether the latest recovery from this snapshot has found it in another epoch. */
+  /** Returns whether the latest load of this snapshot happened in a different epoch. */
   synchronized boolean isOutdated(String id, long sequenceNr, long presentEpoch) {
     Recoveries waiting = loads.get(new Load(id, sequenceNr));
     return waiting != null && waiting.epoch() != 0 && waiting.epoch() != presentEpoch;
   }
 
-  /** Returns null if the recovery has not asked the journal's snapshot store. */
+  /** Removes a load and returns its criteria, or null if the recovery did not use this journal's snapshot store. */
   synchronized @Nullable SnapshotCriteria take(String id, long sequenceNr) {
     Load load = new Load(id, sequenceNr);
     Recoveries waiting = loads.remove(load);

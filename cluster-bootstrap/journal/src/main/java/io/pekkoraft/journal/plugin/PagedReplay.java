@@ -16,12 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replay of an entity's events. Pekko gives a replay no deadline, so each page has the
- * client's. Other requests are served between two pages. A page is read while the entity handles
- * the previous one, and delivered afterwards, so a replay holds two pages however long it is.
+ * Replays an entity's events page by page, so that other requests are served in between. Pekko sets no deadline for a replay, so the client's timeout applies to each page. The next page is read while the entity handles the current one, so at most two pages are in memory.
  *
- * <p>Deleted events are left out, but the replay fails if they were deleted after the recovery had
- * begun to rely on them. The entity would otherwise go on with a state that it never had.
+ * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during the recovery, because the entity would otherwise recover a wrong state.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;
@@ -59,7 +56,7 @@ final class PagedReplay {
   /**
    * @param executor runs the receiver
    * @param to at most the highest sequence number that the journal has reported for this id
-   * @param snapshots those of which the recovery has loaded the newest, or null if that is unknown
+   * @param snapshots the criteria with which the recovery loaded its snapshot, or null if unknown
    * @param receiver gets the next event when its result for the previous one is complete
    */
   PagedReplay(
@@ -91,8 +88,8 @@ final class PagedReplay {
       done.complete(null);
       return;
     }
-    // A follower may not know yet that the open is committed, and learns it from the leader's
-    // answer.
+    // The first read is linearizable, because a follower may not know yet that the recovery's
+    // Open is committed.
     ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
     if (!isFirst) {
       pace.endPage();
@@ -122,7 +119,7 @@ final class PagedReplay {
     boolean isComplete =
         !page.items().isEmpty() && page.items().get(0).event().sequenceNr() == from;
     if (!isComplete && !isFirst) {
-      throw overtaken(); // the previous page has seen an event with this number
+      throw overtaken(); // this event still existed when the previous page was read
     }
     if (isComplete || snapshots == null) {
       return CompletableFuture.completedFuture(null);

@@ -29,7 +29,7 @@ import scala.util.Try;
  * AsyncSerializer}.
  *
  * <p>A result fails with whatever the serializer throws, or with a {@link JournalRequestException}
- * if an asynchronous one has not answered by the deadline of a request.
+ * if an asynchronous serializer does not finish within the request timeout.
  */
 public final class Payloads {
   private final ExtendedActorSystem system;

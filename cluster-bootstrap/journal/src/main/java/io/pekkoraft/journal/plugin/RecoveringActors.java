@@ -14,14 +14,13 @@ import org.apache.pekko.pattern.Patterns;
 import scala.concurrent.ExecutionContext;
 
 /**
- * The actors whose replay is about to begin. Pekko does not tell a replay for whom it runs, and
- * puts all its events into that actor's mailbox without waiting. Thread-safe.
+ * Tracks the actors whose replay is about to begin, so that replays can apply backpressure. Pekko does not tell the plug-in which actor a replay is for, and puts all events into that actor's mailbox without waiting. Thread-safe.
  */
 final class RecoveringActors {
-  /** An actor that has stopped answers too, so this ends only the wait for one that hangs. */
-  private static final Duration PATIENCE = Duration.ofHours(1);
+  /** This timeout matters only if an actor hangs, since Pekko also answers for a stopped actor. */
+  private static final Duration IDENTIFY_TIMEOUT = Duration.ofHours(1);
 
-  /** Two instances of an entity can recover at the same time. */
+  /** A queue for each id, because two instances of an entity can recover at the same time. */
   private final Map<String, Deque<ActorRef>> actors = new HashMap<>();
 
   private final ExecutionContext executor;
@@ -54,9 +53,7 @@ final class RecoveringActors {
   }
 
   /**
-   * Lets a page follow when the actor has handled the previous one. Meanwhile, single events go on
-   * at long intervals, because Pekko fails a recovery whose mailbox has two ticks of its timeout
-   * without an event between them.
+   * Delays each page until the actor has handled the previous one. Single events are still delivered at long intervals, because Pekko fails a recovery if no event arrives between two ticks of {@code recovery-event-timeout}.
    */
   private final class PaceOfActor implements PagedReplay.Pace {
     private final ActorRef actor;
@@ -66,11 +63,11 @@ final class RecoveringActors {
       this.actor = actor;
     }
 
-    /** Pekko itself answers {@code Identify} for every actor, when it comes out of the mailbox. */
+    /** Sends {@code Identify}, which every actor answers once it has processed the earlier messages. */
     @Override
     public void endPage() {
       handled = new CompletableFuture<>();
-      Patterns.ask(actor, new Identify("replay"), PATIENCE.toMillis())
+      Patterns.ask(actor, new Identify("replay"), IDENTIFY_TIMEOUT.toMillis())
           .onComplete(handled::complete, executor);
     }
 

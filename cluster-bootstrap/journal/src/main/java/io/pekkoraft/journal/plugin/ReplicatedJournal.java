@@ -34,9 +34,7 @@ import scala.runtime.BoxedUnit;
 /**
  * The journal plug-in {@code pekko-raft.journal.events}.
  *
- * <p>An atomic write is <em>rejected</em> only for what is wrong with its own events: they cannot
- * be serialized, or are too large. Whatever the group refuses is a <em>failure</em>, which stops
- * the entity, because a classic persistent actor goes on after a rejection.
+ * <p>An atomic write is <em>rejected</em> only if its events cannot be serialized or are too large. A write that the group refuses is a <em>failure</em>, which stops the entity. A rejection would let a classic persistent actor continue although it has been fenced.
  */
 public final class ReplicatedJournal extends AsyncWriteJournal {
   private final ActorSystem<?> system;
@@ -49,7 +47,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Turns turns;
   private final Optional<OperatorException> refusal;
 
-  /** Pekko pins this actor to a thread by default, so a task runs when its mailbox is empty. */
+  /** Runs a task once the mailbox is empty, since Pekko pins this actor to one thread by default. This batches a burst of requests without a timer, which would delay a single write. */
   private final Executor afterMailbox = context().dispatcher();
 
   /** The message that this actor is handling, if it begins a recovery. */
@@ -70,7 +68,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.refusal = CopiedSection.refusal(classic, config, path);
   }
 
-  /** Looked up for each request, so that a wrong configuration fails the entity with its reason. */
+  /** Looks up the clients for each request, so that a configuration error reaches the entity. */
   private JournalClients clients() {
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -89,7 +87,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     request = null;
   }
 
-  /** If an event adapter throws here, Pekko rejects all of these writes without telling us. */
+  /** Records the skipped sequence numbers if an event adapter throws. Pekko then rejects the whole batch without calling the plug-in. */
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
     try {
@@ -177,7 +175,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    * Every recovery calls this, which makes this process the only writer of its id.
    *
    * @param ofSnapshot the sequence number of the entity's snapshot. That can be the number of a
-   *     rejected event, and the entity then goes on above the highest stored one
+   *     rejected event, in which case the entity continues above the highest stored number
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {

@@ -51,8 +51,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * After a failed save, Pekko would delete the snapshot with that sequence number. Saving is
-   * atomic here, so this could only remove an intact one, whose events may be deleted already.
+   * Prevents Pekko from deleting the snapshot after a failed save. Saves are atomic here, so that cleanup could only remove an intact snapshot, whose events may already be deleted.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {

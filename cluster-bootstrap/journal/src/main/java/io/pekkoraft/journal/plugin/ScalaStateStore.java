@@ -8,7 +8,7 @@ import scala.concurrent.Future;
 
 /**
  * The Scala interface of the durable-state store {@code pekko-raft.journal.state}. Every {@code
- * DurableStateBehavior} uses this one, also if it is written in Java.
+ * DurableStateBehavior} uses this interface, even one written in Java.
  */
 public class ScalaStateStore<A> implements DurableStateUpdateStore<A> {
   private final StateRequests<A> requests;

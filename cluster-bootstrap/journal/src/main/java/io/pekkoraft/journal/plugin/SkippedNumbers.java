@@ -4,12 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the sequence numbers that a writer has used and the journal has not stored. Each write
- * has to name the stored number that it follows, and a classic persistent actor goes on after a
- * rejected event without using its number again. Thread-safe.
+ * Tracks gaps in an entity's sequence numbers. A classic persistent actor continues after a rejected event without reusing its number, but each write must state the last stored number. Thread-safe.
  */
 final class SkippedNumbers {
-  /** Stands for an entity that is recovering, because its {@code writerUuid} is not known yet. */
+  /** The placeholder writer of a recovering entity, whose {@code writerUuid} is not known yet. */
   static final String NEXT_WRITER = "";
 
   /** If a gap is forgotten, the next write fails, and the entity recovers. */
@@ -18,12 +16,12 @@ final class SkippedNumbers {
   /** The numbers after {@code stored}, up to and including {@code last}. */
   private record Gap(long stored, long last) {}
 
-  /** Each instance of an entity has its own gap, because another may store those numbers. */
+  /** Gaps are kept per entity instance, because another instance may store the skipped numbers. */
   private record Writer(String id, String uuid) {}
 
   private final Map<Writer, Gap> gaps = new LinkedHashMap<>();
 
-  /** Returns the stored number that a write follows if it begins at {@code first}. */
+  /** Returns the last stored number before a write that begins at {@code first}, and forgets the gap. */
   synchronized long take(String id, String writer, long first) {
     Gap gap = gaps.remove(new Writer(id, writer));
     if (gap == null) {
@@ -32,7 +30,7 @@ final class SkippedNumbers {
     return gap != null && gap.last() == first - 1 ? gap.stored() : first - 1;
   }
 
-  /** The writer will go on after {@code last}, and the highest stored number is {@code stored}. */
+  /** Records that the writer skips the numbers after {@code stored}, up to and including {@code last}. */
   synchronized void skip(String id, String writer, long stored, long last) {
     if (last <= stored) {
       gaps.remove(new Writer(id, writer));

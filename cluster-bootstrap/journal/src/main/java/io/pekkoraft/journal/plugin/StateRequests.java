@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class StateRequests<A> {
   private static final Logger LOG = LoggerFactory.getLogger(StateRequests.class);
 
-  /** Instead of a revision: delete whatever is stored. */
+  /** The revision argument that deletes a state regardless of its stored revision. */
   private static final long ANY_REVISION = 0;
 
   private final ActorSystem<?> system;
@@ -70,9 +70,7 @@ final class StateRequests<A> {
   }
 
   /**
-   * Stores a state again with its next revision, and reads it. Once it has the revision that this
-   * node refuses, an instance that reads the state can change it, and the one whose deletion has
-   * failed cannot.
+   * Rewrites an unchanged state with the next revision, and reads it again. This repeats until the state has the revision that {@link FailedDeletions} refuses. A newly recovered instance can then write again, while the instance whose deletion failed gets a conflict.
    */
   private CompletionStage<Optional<EntityState>> storeAgain(
       JournalClient client, EntityState state) {
@@ -88,7 +86,7 @@ final class StateRequests<A> {
         .thenCompose(
             isReplaced -> {
               if (!isReplaced) {
-                return CompletableFuture.completedFuture(Optional.of(state)); // reads go on
+                return CompletableFuture.completedFuture(Optional.of(state)); // still readable
               }
               failedDeletions.remove(id, revision);
               return read(client, id);
@@ -136,8 +134,7 @@ final class StateRequests<A> {
   }
 
   /**
-   * @param revision that of the tombstone, which is the stored one plus one. {@code
-   *     DurableStateBehavior} passes this, although Pekko's Javadoc speaks of the stored one
+   * @param revision the stored revision plus one. {@code DurableStateBehavior} passes this value, although Pekko's Javadoc describes the argument as the stored revision
    */
   CompletionStage<Done> delete(String id, long revision) {
     return revision > 0
@@ -150,8 +147,7 @@ final class StateRequests<A> {
   }
 
   /**
-   * A {@code DurableStateBehavior} does not wait for its deletion, so its next change or recovery
-   * has to. The deletion therefore keeps its turn until it has ended.
+   * Deletes a state, and delays the id's later requests until the deletion has finished. A {@code DurableStateBehavior} does not wait for its deletion.
    */
   private CompletionStage<Done> tombstone(String id, long revision) {
     return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, revision)));
@@ -174,7 +170,7 @@ final class StateRequests<A> {
         });
   }
 
-  /** It is logged here, because a {@code DurableStateBehavior} ignores the result. */
+  /** Logs and wraps the failure. A {@code DurableStateBehavior} would silently ignore it. */
   private static CompletionException deletionFailed(String id, Throwable cause) {
     LOG.warn("The deletion of the durable state '{}' failed: {}", id, cause.toString());
     return new CompletionException(

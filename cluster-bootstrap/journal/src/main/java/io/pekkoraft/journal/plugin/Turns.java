@@ -10,14 +10,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Hands the requests of each persistence id to the journal's client in the order in which a plug-in
- * has accepted them. The client keeps that order, but a request may first wait for its serializer,
- * or be sent in parts. Requests of other ids do not wait. Thread-safe.
+ * Passes the requests for each persistence id to the journal's client in the order in which the plug-in received them. Otherwise a request that waits for its serializer, or is sent in parts, could be overtaken. Requests for different ids do not wait for each other. Thread-safe.
  */
 final class Turns {
   interface Request<T> {
     /**
-     * @param sent lets the next request begin. The end of the returned stage does that too
+     * @param sent allows the next request to start before the returned stage completes
      */
     CompletionStage<T> begin(Runnable sent);
   }
@@ -26,18 +24,18 @@ final class Turns {
   private final Executor executor;
 
   /**
-   * @param executor begins the requests that had to wait, so that many cannot overflow the stack
+   * @param executor starts queued requests, so that a long queue cannot overflow the stack
    */
   Turns(Executor executor) {
     this.executor = executor;
   }
 
-  /** For a request that is with the client as soon as it has begun. */
+  /** Queues a request that is ready to be sent. */
   <T> CompletionStage<T> send(String id, Supplier<CompletionStage<T>> request) {
     return send(id, CompletableFuture.completedFuture(id), none -> request.get());
   }
 
-  /** For a request that is with the client as soon as it has its value. */
+  /** Queues a request that is sent once its value is available. */
   <V, T> CompletionStage<T> send(
       String id, CompletionStage<V> value, Function<V, CompletionStage<T>> request) {
     return take(
@@ -51,7 +49,7 @@ final class Turns {
                 }));
   }
 
-  /** Never throws: the stage fails instead. */
+  /** Starts a request after the id's earlier requests were sent. Never throws; the stage fails instead. */
   <T> CompletionStage<T> take(String id, Request<T> request) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletableFuture<Void> earlier = latest.put(id, turn);

@@ -67,7 +67,7 @@ public final class OffsetRecord<O> {
             });
   }
 
-  @SuppressWarnings("unchecked") // The projection has stored it.
+  @SuppressWarnings("unchecked") // the projection stores only offsets of type O
   private CompletionStage<Optional<O>> offsetIn(Optional<Object> stored) {
     if (stored.orElse(null) instanceof PausedOffset paused) {
       return payloads
@@ -77,7 +77,7 @@ public final class OffsetRecord<O> {
     return CompletableFuture.completedFuture((Optional<O>) stored);
   }
 
-  /** Whether the projection was paused when it was loaded. A change of the offset keeps that. */
+  /** Returns whether the projection was paused at the last load. Changing the offset keeps the pause. */
   boolean isPaused() {
     return isPaused;
   }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Starts a projection, starts it again after each failure or change of its offset, and stops it.
  */
 public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
-  /** How often a paused projection looks whether it was resumed without being told. */
+  /** How often a paused projection checks its stored offset, in case it has missed a resume request. */
   private static final Duration PAUSE_CHECK = Duration.ofSeconds(5);
 
   private record Restart() {}
@@ -68,7 +68,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   private @Nullable ProjectionRun<O, E> running;
   private final RunningProjection control;
 
-  /** The first one is being made if {@link #isChanging}. */
+  /** Pending changes of the stored offset. The first is in progress if {@link #isChanging}. */
   private final Queue<Change> changes = new ArrayDeque<>();
 
   private boolean isChanging;
@@ -167,7 +167,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     return isStopping ? Behaviors.stopped() : start();
   }
 
-  /** A paused projection creates no handler. */
+  /** Checks whether the projection is still paused, without creating a handler. */
   private void checkPause() {
     OffsetRecord<O> record = new OffsetRecord<>(getContext().getSystem(), plan);
     getContext()
@@ -200,7 +200,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     isInterrupted = false;
     if (hasMoved) {
       hasMoved = false;
-      progress.forget(); // only now, because a handler that hangs keeps the projection stuck
+      progress.forget(); // not earlier, so that a hanging handler still shows as stuck
     }
     try {
       Handler<E> handler = Objects.requireNonNull(plan.handlers().get(), "the handler is null");
@@ -257,10 +257,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
                   getContext()
                       .getLog()
                       .warn("The projection {} failed while it stopped", plan.id().id(), failure));
-      return goOn(); // a successor on another node has to find the changes that have waited
+      return goOn(); // store pending changes first, so that a successor on another node sees them
     }
     if (isInterrupted) {
-      return goOn(); // a failure that matters occurs again
+      return goOn(); // ignore any failure, since a lasting one recurs after the restart
     }
     if (ended.run().isPaused()) {
       isPaused = true;

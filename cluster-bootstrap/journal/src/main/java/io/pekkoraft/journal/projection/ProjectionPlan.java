@@ -20,7 +20,7 @@ public record ProjectionPlan<O, E>(
     Optional<Saving> saving,
     Optional<Backoff> backoff) {
 
-  /** When the offset is stored. */
+  /** The thresholds at which the offset is saved. */
   public record Saving(int afterEnvelopes, Duration afterDuration) {
     public Saving {
       if (afterEnvelopes < 1 || afterDuration.compareTo(Duration.ZERO) <= 0) {
@@ -39,7 +39,7 @@ public record ProjectionPlan<O, E>(
     }
   }
 
-  /** How long a restart waits. */
+  /** The delays before restarts. */
   public record Backoff(Duration min, Duration max, double randomFactor) {
     public Backoff {
       if (min.compareTo(Duration.ZERO) <= 0
@@ -61,7 +61,7 @@ public record ProjectionPlan<O, E>(
           section.getDouble("random-factor"));
     }
 
-    /** Returns the delay after so many earlier failures, for a random number from 0 to 1. */
+    /** Returns the delay after the given number of failures. {@code random} is between 0 and 1. */
     Duration delay(int earlierFailures, double random) {
       double nanos = Math.min((double) max.toNanos(), min.toNanos() * Math.pow(2, earlierFailures));
       return Duration.ofNanos((long) (nanos * (1 + random * randomFactor)));

@@ -30,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A projection from one start until it stops or fails. Callbacks name their executor, because those
- * of a stage that wraps a Scala future would otherwise run on the JVM's common pool.
+ * One run of a projection, from its start until it stops or fails. Callbacks get an explicit executor, because a stage that wraps a Scala future would otherwise run them on the JVM's common pool.
  */
 final class ProjectionRun<O, E> {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
@@ -67,7 +66,7 @@ final class ProjectionRun<O, E> {
 
   /** Completes with the first failure, if there was one, when the handler is no longer in use. */
   CompletionStage<Optional<Throwable>> start() {
-    return noted(record.load().thenComposeAsync(this::runHandler, executor))
+    return recordingFailure(record.load().thenComposeAsync(this::runHandler, executor))
         .thenApply(ended -> Optional.ofNullable(firstFailure.get()));
   }
 
@@ -79,7 +78,7 @@ final class ProjectionRun<O, E> {
     return hasSaved;
   }
 
-  /** Whether it has ended at once, because the projection is paused. */
+  /** Returns whether the run ended at once because the projection is paused. */
   boolean isPaused() {
     return record.isPaused();
   }
@@ -89,8 +88,8 @@ final class ProjectionRun<O, E> {
       return completedFuture(Done.getInstance());
     }
     progress.loaded(record.revision());
-    return noted(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
-        .thenCompose(ended -> noted(processing))
+    return recordingFailure(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
+        .thenCompose(ended -> recordingFailure(processing))
         .thenComposeAsync(idle -> call(handler::stop), executor);
   }
 
@@ -119,8 +118,8 @@ final class ProjectionRun<O, E> {
         .mapMaterializedValue(started -> NotUsed.getInstance());
   }
 
-  /** The offset has outlived its event, which another partition has stored. */
-  @SuppressWarnings("unchecked") // the stored offset is one of Pekko's too
+  /** Continues from the end of the surviving history. The stored offset refers to an event that another partition has lost. */
+  @SuppressWarnings("unchecked") // the caller has checked that the stored offset is an Offset
   private Source<E, NotUsed> sourceAfterLoss(JournalQueryException lost) {
     Offset kept = lost.lastKeptOffset().orElseThrow();
     LOG.warn(
@@ -138,7 +137,7 @@ final class ProjectionRun<O, E> {
         new PFBuilder<Throwable, Source<T, NotUsed>>()
             .matchAny(
                 failure -> {
-                  note(failure);
+                  recordFailure(failure);
                   return Source.empty();
                 })
             .build());
@@ -161,19 +160,19 @@ final class ProjectionRun<O, E> {
             });
   }
 
-  /** Returns a stage that completes normally, after it has noted a failure of the given one. */
-  private CompletionStage<Done> noted(CompletionStage<?> stage) {
+  /** Returns a stage that records any failure of the given stage and then completes normally. */
+  private CompletionStage<Done> recordingFailure(CompletionStage<?> stage) {
     return stage.handleAsync(
         (result, failure) -> {
           if (failure != null) {
-            note(failure);
+            recordFailure(failure);
           }
           return Done.getInstance();
         },
         executor);
   }
 
-  private void note(Throwable failure) {
+  private void recordFailure(Throwable failure) {
     firstFailure.compareAndSet(null, ScalaFutures.cause(failure));
   }
 

@@ -23,7 +23,7 @@ final class SourceEpoch {
     this.source = source;
   }
 
-  /** All partitions of a query have passed its offsets, so it is enough to follow one of them. */
+  /** Returns the check if one is needed. Watching one source partition is enough, because a query delivers an offset only after all its partitions have passed it. */
   static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
     List<JournalClient> sources =
         provider instanceof BySlicesSourceProvider range && isValid(range)

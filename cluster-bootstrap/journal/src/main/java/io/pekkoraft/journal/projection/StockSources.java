@@ -4,13 +4,11 @@ import java.util.Set;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 
 /**
- * Recognizes the providers of Pekko that pass a query on as it is. In other sources, a failure can
- * overtake buffered events, and the offsets need not be those of the journal.
+ * Recognizes Pekko's built-in source providers, which return a query's stream unchanged. In other sources, a failure can overtake buffered events, and the offsets may differ from the journal's.
  */
 final class StockSources {
   /**
-   * The providers are private classes of these types, whose libraries are optional. They have no
-   * interface that tells them from an application's provider.
+   * The providers are private classes nested in these types. They are matched by name, because their libraries are optional and no interface distinguishes them from an application's provider.
    */
   private static final Set<String> FACTORIES =
       Set.of(

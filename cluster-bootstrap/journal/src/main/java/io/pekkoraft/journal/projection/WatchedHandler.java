@@ -12,7 +12,7 @@ import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the progress of a handler, and knows the envelope that it has not finished. */
+/** Wraps a handler to report its progress and to track its unfinished envelope. */
 final class WatchedHandler<E> extends Handler<E> {
   private final Handler<E> handler;
   private final SourceProvider<?, E> source;
@@ -57,7 +57,7 @@ final class WatchedHandler<E> extends Handler<E> {
     return handler.stop();
   }
 
-  /** Names the unfinished envelope without its content, after a space; empty if there is none. */
+  /** Returns the position of the unfinished envelope as text with a leading space, or an empty string. */
   String place() {
     E envelope = unfinished;
     if (envelope == null) {
@@ -87,7 +87,7 @@ final class WatchedHandler<E> extends Handler<E> {
     return field(envelope, accessor).map(format::formatted).orElse("");
   }
 
-  /** Pekko's kinds of envelope have no common type, and some are in optional libraries. */
+  /** Reads a field by reflection, because Pekko's envelopes have no common type, and some are in optional libraries. */
   private static Optional<Object> field(Object envelope, String accessor) {
     try {
       return Optional.ofNullable(envelope.getClass().getMethod(accessor).invoke(envelope));

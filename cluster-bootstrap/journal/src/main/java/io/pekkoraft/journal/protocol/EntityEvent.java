@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One event of a persistent entity.
  *
  * @param writer Pekko's {@code writerUuid}
- * @param adapterManifest the manifest of the event adapter, or the empty text
+ * @param adapterManifest the manifest of the event adapter, or an empty string
  * @param timestamp milliseconds since 1970. The journal stores it and does not interpret it
  */
 public record EntityEvent(

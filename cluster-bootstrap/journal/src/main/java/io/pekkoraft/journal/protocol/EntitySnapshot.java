@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public record EntitySnapshot(
     long sequenceNr, long timestamp, SerializedValue payload, @Nullable SerializedValue metadata) {
 
-  /** Returns the bytes that are cut into parts. */
+  /** Returns the encoded content, which the client splits into parts for the upload. */
   public byte[] content() {
     FieldOutput out = new FieldOutput(payload.bytes().length + 256).putByte(JournalLimits.VERSION);
     payload.write(out);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The latest revision of a durable state.
  *
  * @param value null if the state was deleted
- * @param tag the empty text for none. A deleted state keeps the tag that it had
+ * @param tag the tag, or an empty string. A deleted state keeps its last tag
  * @param timestamp the writer's time of day, in milliseconds since 1970
  */
 public record EntityState(

@@ -71,7 +71,7 @@ public final class FieldInput {
     return text;
   }
 
-  /** Reads a number of items, and then the items. Each item has to take at least one byte. */
+  /** Reads a count, followed by that many items. Each item must take at least one byte. */
   public <T> List<T> getList(Function<FieldInput, T> item) {
     int count = getVarint();
     JournalLimits.require(count >= 0 && count <= bytes.length - position, "a list is cut short");

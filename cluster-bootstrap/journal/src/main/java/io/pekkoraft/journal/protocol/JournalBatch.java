@@ -3,18 +3,17 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * The only command of the journal's group: operations of one process, which succeed or fail one by
- * one.
+ * The only command type of the journal's group: a batch of operations from one process. Each operation succeeds or fails independently.
  *
  * @param bootId identifies this start of the sending process. It is never 0
  * @param micros the sender's time of day, in microseconds since 1970
  * @param epoch the only epoch in which the command can be appended, or 0 if the sender knows none
- * @param epochCount the sender's count when it last saw the epoch change, or 0 if it never did
+ * @param epochCount the sender's request count when it last saw the epoch change, or 0 if it never did
  */
 public record JournalBatch(
     long bootId, long micros, long epoch, long epochCount, List<JournalOperation> operations) {
 
-  /** The most bytes that a command has besides its operations. */
+  /** The maximum size of a command, excluding its operations. */
   public static final int HEADER_BYTES = 35;
 
   public JournalBatch {
@@ -42,7 +41,7 @@ public record JournalBatch(
         operations.stream().map(JournalOperation::encode).toList());
   }
 
-  /** Joins operations that are encoded already. */
+  /** Builds a command from operations that are already encoded. */
   public static byte[] encode(
       long bootId, long micros, long epoch, long epochCount, List<byte[]> operations) {
     int bytes = HEADER_BYTES - (operations.size() < 0x80 ? 1 : 0);

@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.protocol;
 
-/** The limits of the format. They decide what a command does, so they are not settings. */
+/** The limits of the journal's format. They affect the results of commands, so they are not configurable. */
 public final class JournalLimits {
   /** The first byte of every command, query, result and answer. */
   public static final int VERSION = 1;
@@ -8,13 +8,13 @@ public final class JournalLimits {
   /** The longest persistence id or tag, in characters. */
   public static final int NAME_LENGTH = 1024;
 
-  /** The most operations in one command. */
+  /** The maximum number of operations in one command. */
   public static final int OPERATIONS = 4096;
 
   /** The largest sum of {@link JournalOperation#keyBytes} in one command. */
   public static final long KEY_BYTES = 32L << 20;
 
-  /** The most parts of one snapshot. */
+  /** The maximum number of parts in one snapshot. */
   public static final int SNAPSHOT_PARTS = 1 << 16;
 
   /** How far a sender's time may be ahead of the clocks that the voters have reported. */
@@ -36,7 +36,7 @@ public final class JournalLimits {
     checkName("a persistence id", persistenceId);
   }
 
-  /** UTF-8 cannot express half of a surrogate pair, so two such names could share a key. */
+  /** Rejects long names and unpaired surrogates. UTF-8 cannot encode the latter, so two names could get the same key. */
   static void checkName(String kind, String name) {
     if (name.length() > NAME_LENGTH) {
       throw new IllegalArgumentException(

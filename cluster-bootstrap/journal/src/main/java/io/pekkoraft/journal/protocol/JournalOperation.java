@@ -36,7 +36,7 @@ public sealed interface JournalOperation
     return this instanceof Report ? 2 : 1;
   }
 
-  /** Whether it makes the store grow, apart from the head of its id. */
+  /** Returns whether the operation stores new data, other than the metadata of its id. */
   default boolean addsData() {
     return this instanceof Append
         || this instanceof AddPart
@@ -45,7 +45,7 @@ public sealed interface JournalOperation
         || (this instanceof MigrationOperation && !(this instanceof MigrationOperation.ChangeLock));
   }
 
-  /** Whether the result, if it is done, has the partition's clock. It has 0 in version 1. */
+  /** Returns whether a {@code DONE} result carries the partition's clock. The value is 0 in version 1. */
   default boolean isAnsweredWithClock() {
     return this instanceof Append || this instanceof PutState || this instanceof Close;
   }
@@ -93,12 +93,12 @@ public sealed interface JournalOperation
         part >= 0 && part < JournalLimits.SNAPSHOT_PARTS, "a snapshot has too many parts");
   }
 
-  /** Moves a partition's clock to a microsecond, so that all later stamps there lie after it. */
+  /** Advances a partition's clock to the given time, so that all its future stamps are later. */
   record Close(long micros) implements JournalOperation {
-    /** Stands in place of the id. */
+    /** A placeholder for the persistence id. */
     public static final String NO_ID = "(clock)";
 
-    /** No clock gets this far by itself, and it leaves room for 2^50 stamps. */
+    /** The latest valid time. No clock normally reaches it, and it leaves room for 2^50 stamps. */
     private static final long LATEST = Stamps.LATEST_MICROS / 4 * 7;
 
     public Close {
@@ -117,11 +117,11 @@ public sealed interface JournalOperation
   }
 
   /**
-   * What a voter says about its clock and its disk. It does not move the partition's clock.
+   * A voter's report of its clock and its disk. It does not advance the partition's clock.
    *
    * @param epoch the only epoch in which it can be appended
    * @param voters how many voters have a store, and so send reports
-   * @param needed how many of those it takes to commit
+   * @param needed how many of those voters are needed to commit an entry
    */
   record Report(String node, long epoch, long micros, boolean isDiskLow, int voters, int needed)
       implements JournalOperation {
@@ -270,7 +270,7 @@ public sealed interface JournalOperation
   /**
    * Stores the next revision of a durable state.
    *
-   * @param revision the new revision. A deletion may give 0 to ask what the next one is
+   * @param revision the new revision. A deletion may pass 0 to ask for the next revision
    * @param value null to delete the state
    */
   record PutState(

@@ -1,7 +1,7 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * Keeps the application away from the journal during an import, and during and after an export.
+ * Locks the application out of the journal during an import, and during and after an export.
  *
  * @param generation how many times the lock has changed
  * @param holder the boot id of the client that changed it last
@@ -10,12 +10,12 @@ package io.pekkoraft.journal.protocol;
 public record MigrationLock(Mode mode, long generation, long holder, String other) {
   public static final MigrationLock INITIAL = new MigrationLock(Mode.OPEN, 0, 0, "");
 
-  /** What the journal accepts. */
+  /** Determines which requests the journal accepts. */
   public enum Mode {
     OPEN,
     /** Only the holder writes, and queries are refused because they would skip events. */
     IMPORT,
-    /** Nobody writes. */
+    /** All writes are refused. */
     EXPORT
   }
 

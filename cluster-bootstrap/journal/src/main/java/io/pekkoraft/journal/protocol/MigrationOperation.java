@@ -3,11 +3,10 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * The operations of an import or an export. Each may be repeated, also by a later run. A stamp of 0
- * asks the journal for its next one.
+ * The operations of an import or an export. Each can safely be repeated, even by a later run. If an item's stamp is 0, the journal assigns a new stamp.
  */
 public sealed interface MigrationOperation extends JournalOperation {
-  /** Stands in place of the id in an operation that concerns no single one. */
+  /** A placeholder for operations that do not belong to a single persistence id. */
   String NO_ID = "(migration)";
 
   @Override
@@ -25,7 +24,7 @@ public sealed interface MigrationOperation extends JournalOperation {
         "a sequence number or a revision must be positive and below Long.MAX_VALUE");
   }
 
-  /** Changes the lock if it still has this generation, so a late copy has no effect. */
+  /** Changes the lock if it still has this generation, so a delayed duplicate has no effect. */
   record ChangeLock(long generation, MigrationLock.Mode mode, String other)
       implements MigrationOperation {
     static ChangeLock read(FieldInput in) {
@@ -38,7 +37,7 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /** Stores those of the events that the journal lacks. They may belong to different ids. */
+  /** Stores events, skipping those that the journal already has. They may belong to different ids. */
   record ImportEvents(List<StampedEvent> events) implements MigrationOperation {
     public ImportEvents {
       events.forEach(it -> check(it.persistenceId(), it.stamp(), it.event().sequenceNr()));

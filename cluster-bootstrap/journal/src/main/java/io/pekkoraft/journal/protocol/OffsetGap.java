@@ -4,21 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Microseconds in which a partition has no stamp and never will have one. An offset that claims to
- * come from there belongs to another history.
+ * A time range in which a partition has no stamps and never will have any. An offset of this partition in that range comes from a lost history or from another journal.
  *
  * @param after the last microsecond before the gap
  * @param upTo the last microsecond of the gap
  */
 public record OffsetGap(Cause cause, long after, long upTo) {
 
-  /** What has left the gap. */
+  /** The reason for the gap. */
   public enum Cause {
-    /** A restore or a recovery has lost whatever was stored there. */
+    /** A restore or a recovery has lost the items in the range. */
     RESTORE(0),
-    /** An import has given new offsets to events, so their former ones mean nothing. */
+    /** An import has assigned new offsets to events, so their original offsets are invalid. */
     IMPORTED_EVENTS(1),
-    /** The same for durable states. */
+    /** An import has assigned new offsets to durable states. */
     IMPORTED_STATES(2);
 
     private final int number;
@@ -33,7 +32,7 @@ public record OffsetGap(Cause cause, long after, long upTo) {
   }
 
   /**
-   * Returns the gaps with one more that a restore has left. Adjacent ones are joined, so that the
+   * Returns a copy of the list with an added {@code RESTORE} gap. Adjacent gaps are merged, so that the
    * microsecond before a gap is never in another one.
    */
   public static List<OffsetGap> withLost(List<OffsetGap> gaps, long after, long upTo) {

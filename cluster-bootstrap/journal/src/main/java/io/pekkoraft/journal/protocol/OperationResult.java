@@ -3,11 +3,11 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one {@link JournalOperation} did. */
+/** The result of one {@link JournalOperation}. */
 public record OperationResult(Code code, long value) {
   public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
 
-  /** The partition has no room for new data. Clients of 0.3.0 know no code for that. */
+  /** The partition has no room for new data. This reuses {@code LOCKED}, because 0.3.0 clients cannot decode a new code. */
   public static final OperationResult FULL = new OperationResult(Code.LOCKED, 1);
 
   /** The result of a malformed command, of which no operation was applied. */
@@ -18,17 +18,17 @@ public record OperationResult(Code code, long value) {
   /** The kinds of results. */
   public enum Code {
     /**
-     * It took effect, now or in an earlier attempt. For an open, the value is the highest number.
+     * The operation took effect, now or in an earlier attempt. For an {@code Open}, the value is the highest sequence number.
      * See also {@link JournalOperation#isAnsweredWithClock}.
      */
     DONE(0),
-    /** Send it again, with the value as its sequence number, its revision or its part. */
+    /** The client must send the next step, using the value as sequence number, revision or part number. */
     CONTINUE(1),
-    /** It does not follow the stored sequence number or revision, which is the value. */
+    /** The operation does not follow the stored sequence number or revision, which the value holds. */
     CONFLICT(2),
     /** The id was opened again, or the journal was restored, after the sender had opened it. */
     FENCED(3),
-    /** The {@link MigrationLock} does not allow it, or the result is {@link #FULL}. */
+    /** The {@link MigrationLock} forbids the operation, or the result is {@link #FULL}. */
     LOCKED(4);
 
     private final int number;

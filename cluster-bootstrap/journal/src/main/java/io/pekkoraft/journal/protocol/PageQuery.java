@@ -60,7 +60,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for a page without items. */
+  /** Asks for an empty page whose {@code last} is the highest stamp that the partition has reached. */
   record LastStamp() implements PageQuery {
     @Override
     public void write(FieldOutput out) {
@@ -68,7 +68,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for a page whose {@code last} is the latest epoch that a command has named, or 0. */
+  /** Asks for a page whose {@code last} is the latest epoch seen in a command, or 0. */
   record LastEpoch() implements PageQuery {
     @Override
     public void write(FieldOutput out) {
@@ -180,7 +180,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /** What a {@link Scan} reads. Heads and snapshots are answered with {@link ScannedId}s. */
+  /** The tables that a {@link Scan} can read. Heads and snapshots are returned as {@link ScannedId}s. */
   enum Table {
     EVENTS,
     HEADS,
@@ -189,8 +189,7 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for a whole table in the order of its keys, from after the given item. The empty id is
-   * before all. The heads are up to date only while the journal is locked.
+   * Asks for a table's items in key order, starting after the given item, or at the beginning if the id is empty. {@code HEADS} is up to date only while the journal is locked.
    */
   record Scan(Table table, String afterId, long afterNumber) implements PageQuery {
     @Override
@@ -201,7 +200,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks for the ids of a table that begin with a prefix, as {@link ScannedId}s in the order of
-   * their keys. Those whose data is deleted may be included, and say so. Members of 0.3.0 reject
+   * their keys. Ids whose data is deleted may be included, and are marked as deleted. Members of 0.3.0 reject
    * this query and the following ones.
    */
   record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
@@ -217,7 +216,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for {@link IdSize}s from after the given item, as a {@link Scan} does. */
+  /** Asks for {@link IdSize}s, starting after the given item like a {@link Scan}. */
   record SizesIn(Table table, String afterId, long afterNumber) implements PageQuery {
     @Override
     public void write(FieldOutput out) {

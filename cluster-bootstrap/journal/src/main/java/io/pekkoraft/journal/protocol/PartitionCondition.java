@@ -3,9 +3,9 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * What a partition says about itself. Only version 2 of its state machine gives this answer.
+ * The status of a partition. Only state machine version 2 reports it.
  *
- * @param lastEpoch the latest epoch that a command or a report has named, or 0
+ * @param lastEpoch the latest epoch seen in a command or a voter's report, or 0
  * @param isRemoving whether the keys of deleted events are still being removed
  */
 public record PartitionCondition(long lastEpoch, boolean isRemoving, List<OffsetGap> gaps) {

@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * How a journal divides the slices among its partitions, which are numbered from 0. The name of
- * each partition's group contains their number, so a process that is configured with another number
- * reaches none of them.
+ * The division of a journal's slices among its partitions, which are numbered from 0. The group names contain the partition count. So a process that is configured with a different count reaches no partition, and commands need no check of the count.
  *
  * @param journal the value of {@code pekko-raft.journal.group}
  */
 public record Partitioning(String journal, int count) {
   public static final String SETTING = "pekko-raft.journal.partitions";
 
-  private static final int MOST = 64;
+  private static final int MAX_COUNT = 64;
 
   public Partitioning {
     JournalLimits.require(
-        count > 0 && count <= MOST && Integer.bitCount(count) == 1,
+        count > 0 && count <= MAX_COUNT && Integer.bitCount(count) == 1,
         SETTING + " must be 1, 2, 4, 8, 16, 32 or 64, but is " + count);
   }
 
-  /** Returns the partitioning that has a group of this name, if that group belongs to a journal. */
+  /** Derives the partitioning from a group's name, assuming that the group belongs to a journal. */
   public static Partitioning ofGroup(String group) {
     PartitionNames names = PartitionNames.ofGroup(group);
     return new Partitioning(names.whole(), names.count());
@@ -45,7 +43,7 @@ public record Partitioning(String journal, int count) {
     return ofSlice(Stamps.sliceOf(persistenceId));
   }
 
-  /** Returns another number of partitions, if one of the groups belongs to this journal with it. */
+  /** Looks for a group of this journal with a different partition count, and returns that count. */
   public OptionalInt otherCountIn(Collection<String> groups) {
     return groups.stream()
         .map(group -> group.equals(journal) ? new Partitioning(group, 1) : ofGroup(group))

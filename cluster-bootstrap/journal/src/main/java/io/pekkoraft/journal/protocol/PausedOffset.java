@@ -3,9 +3,7 @@ package io.pekkoraft.journal.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is stored in place of a projection's offset while that is paused. So a pause outlasts restarts
- * and moves, and its revision keeps a running instance from storing an offset. Release 0.3.0 cannot
- * read it, and so does not run the projection either.
+ * The value that replaces a projection's stored offset while the projection is paused. The pause therefore survives restarts and moves, and the new revision prevents a running instance from storing an offset. Release 0.3.0 cannot read this value, so it does not run a paused projection either.
  *
  * @param offset null if the projection begins with its first envelope
  */

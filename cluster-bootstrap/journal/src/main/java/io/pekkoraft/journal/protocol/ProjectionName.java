@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 
-/** The id of a projection, without a type of Pekko Projections, which is optional. */
+/** The id of a projection. It replaces {@code ProjectionId}, because Pekko Projections is an optional dependency. */
 public record ProjectionName(String name, String key) {
   public static final String PREFIX = JournalLimits.PROJECTION_TYPE + "|";
 
   /**
-   * Names the state with its offset. The encoded name has no separator, so no two share a state.
+   * Returns the id of the durable state that holds the offset. The name is URL-encoded, so that a {@code |} in it cannot make two ids collide.
    */
   public String persistenceId() {
     return PREFIX + URLEncoder.encode(name, UTF_8) + "|" + key;

@@ -5,16 +5,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The {@link Topic}s that the latest commands of a partition have written. It is kept in the heap,
- * and no result depends on it. It is not thread-safe.
+ * The {@link Topic}s that the latest commands of a partition have written. They are kept only in memory, and no command's result depends on them. Not thread-safe.
  */
 public final class RecentWrites {
   private static final int CAPACITY = 8192;
 
-  /** The events of one write mostly repeat the same few names. */
+  /** How many entries are checked for a duplicate. The events of one write mostly share a few topics. */
   private static final int COMPARED = 8;
 
-  /** The command at a log index has written under a {@link Topic#name} in a slice. */
+  /** A write to a {@link Topic#name} and a slice, by the command at a log index. */
   public record Write(long index, long name, int slice) {
     public void write(FieldOutput out) {
       out.putLong(index).putLong(name).putVarint(slice);
@@ -25,7 +24,7 @@ public final class RecentWrites {
     }
   }
 
-  /** A ring of pairs of an index and a key, which has a name and a slice. */
+  /** A ring buffer of (log index, key) pairs. A key combines a topic name and a slice. */
   private long[] ring = {};
 
   private long count;
@@ -36,43 +35,43 @@ public final class RecentWrites {
     return completeFrom;
   }
 
-  /** Forgets all writes. Those from the given index on will be added, unless it is 0. */
+  /** Forgets all writes. The caller must add all writes from the given index on, unless it is 0. */
   public void restart(long index) {
     count = 0;
     completeFrom = index;
   }
 
-  /** The indexes must not go down. */
+  /** Adds a write. Indexes must not decrease from one call to the next. */
   public void add(long index, long name, int slice) {
     long key = name * Stamps.SLICES + slice;
-    for (long i = count - 1; i >= Math.max(0, count - COMPARED) && ring[place(i)] == index; i--) {
-      if (ring[place(i) + 1] == key) {
+    for (long i = count - 1; i >= Math.max(0, count - COMPARED) && ring[slot(i)] == index; i--) {
+      if (ring[slot(i) + 1] == key) {
         return;
       }
     }
     if (ring.length == 0) {
       ring = new long[2 * CAPACITY];
     }
-    int place = place(count);
+    int slot = slot(count);
     if (count++ >= CAPACITY) {
-      completeFrom = ring[place] + 1;
+      completeFrom = ring[slot] + 1;
     }
-    ring[place] = index;
-    ring[place + 1] = key;
+    ring[slot] = index;
+    ring[slot + 1] = key;
   }
 
   /** Returns the remembered writes after an index, the oldest first. */
   public List<Write> after(long index) {
     List<Write> writes = new ArrayList<>();
-    for (long i = count - 1; i >= Math.max(0, count - CAPACITY) && ring[place(i)] > index; i--) {
-      long key = ring[place(i) + 1];
-      writes.add(new Write(ring[place(i)], key / Stamps.SLICES, (int) (key % Stamps.SLICES)));
+    for (long i = count - 1; i >= Math.max(0, count - CAPACITY) && ring[slot(i)] > index; i--) {
+      long key = ring[slot(i) + 1];
+      writes.add(new Write(ring[slot(i)], key / Stamps.SLICES, (int) (key % Stamps.SLICES)));
     }
     Collections.reverse(writes);
     return writes;
   }
 
-  private static int place(long number) {
+  private static int slot(long number) {
     return 2 * (int) (number % CAPACITY);
   }
 }

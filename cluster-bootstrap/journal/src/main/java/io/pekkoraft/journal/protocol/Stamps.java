@@ -8,12 +8,10 @@ package io.pekkoraft.journal.protocol;
 public final class Stamps {
   public static final int SLICES = 1024;
 
-  /**
-   * A later time of day (after the year 2112) counts as this one, so that stamps cannot overflow.
-   */
+  /** The cap on the time of day (in the year 2112), which keeps stamps from overflowing. */
   public static final long LATEST_MICROS = 1L << 52;
 
-  /** Lower microseconds (before April 1970) stand for the offsets of an imported journal. */
+  /** Microsecond values below this limit (April 1970) hold the original offsets of imported items. */
   private static final long ORDERINGS = 1L << 43;
 
   private Stamps() {}
@@ -40,7 +38,7 @@ public final class Stamps {
     return Math.abs(persistenceId.hashCode() % SLICES);
   }
 
-  /** Returns the text before the first {@code |}, or the empty text if there is none. */
+  /** Returns the text before the first {@code |}, or an empty string if there is none. */
   public static String entityTypeOf(String persistenceId) {
     return persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|')));
   }
@@ -53,13 +51,13 @@ public final class Stamps {
   }
 
   /**
-   * Returns the offset of an item: its former one if it was imported with one, or else its stamp.
+   * Returns an item's offset, which is its stamp unless an import has preserved its original offset.
    */
   public static long offsetOf(long stamp) {
     return micros(stamp) < ORDERINGS ? micros(stamp) : stamp;
   }
 
-  /** Returns the highest stamp that an offset has passed. */
+  /** Returns the highest stamp at or before an offset. */
   public static long passedBy(long offset) {
     return offset > 0 && offset < ORDERINGS ? lastOf(offset) : offset;
   }

@@ -1,8 +1,7 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * What a live query waits for: the writes under one name, in an inclusive range of slices. Names
- * are hashes, so a query is sometimes woken in vain.
+ * The writes that a live query waits for: those with one name, in an inclusive range of slices. A name is the hash of an id, a tag or an entity type, so collisions can cause spurious wake-ups.
  */
 public record Topic(long name, int minSlice, int maxSlice) {
   private static final int ID = 1;
@@ -12,7 +11,7 @@ public record Topic(long name, int minSlice, int maxSlice) {
   private static final int STATE_TYPE = 5;
   private static final int STATE_TAG = 6;
 
-  /** The name of the first events of ids. */
+  /** The topic name that is written when an id gets its first event. */
   public static final long NEW_IDS = name(NEW_ID, "");
 
   public static Topic eventsOf(String persistenceId) {

@@ -1,5 +1,5 @@
 /**
- * The commands, queries and results of the replicated journal, and their bytes. The constructors
+ * The commands, queries and results of the replicated journal, and their encoding. The constructors
  * check their arguments, so that a client and a member agree on what is valid.
  */
 @InternalApi

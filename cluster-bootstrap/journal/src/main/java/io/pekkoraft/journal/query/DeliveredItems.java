@@ -5,8 +5,7 @@ import scala.collection.immutable.Map;
 import scala.collection.immutable.Map$;
 
 /**
- * The ids and numbers that a stream has delivered in its latest microsecond. Each partition can
- * have an item there, and a {@code TimestampOffset} has to list them all, or they would come again.
+ * The ids and sequence numbers of the delivered items that share a stream's latest timestamp. Each partition can have an item in the same microsecond. A {@code TimestampOffset} must list them all, or a resumed query would deliver them again.
  */
 final class DeliveredItems {
   private static final Map<String, Object> NONE = Map$.MODULE$.empty();
@@ -18,12 +17,12 @@ final class DeliveredItems {
     start.seen().forEach((id, number) -> add(start.reached(), id, number));
   }
 
-  /** Returns what was delivered in the microsecond of a stamp. */
+  /** Returns the delivered items in the same microsecond as the stamp. */
   Map<String, Object> at(long stamp) {
     return Stamps.micros(stamp) == micros ? seen : NONE;
   }
 
-  /** Adds an item, and returns all of its microsecond. */
+  /** Adds an item, and returns all delivered items in the same microsecond. */
   @SuppressWarnings("unchecked") // Java sees a raw type as the result of Scala's updated
   Map<String, Object> add(long stamp, String persistenceId, long number) {
     seen = at(stamp).updated(persistenceId, number);

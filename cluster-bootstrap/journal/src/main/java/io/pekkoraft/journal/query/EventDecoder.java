@@ -29,14 +29,14 @@ final class EventDecoder {
     this.offsets = offsets;
   }
 
-  /** A stored event, with the complete results of its serializers. */
+  /** A stored event with the completed futures of its deserialization. */
   record Decoded(
       String query,
       StampedEvent stored,
       CompletableFuture<Object> payload,
       CompletableFuture<Option<Object>> metadata) {}
 
-  /** Never fails, because a failure of the stream would overtake the events before this one. */
+  /** Deserializes an event. The stage never fails, because a stream failure would overtake earlier events. */
   CompletionStage<Decoded> decode(String query, StampedEvent stored) {
     CompletableFuture<Object> payload = payloads.deserialize(stored.event().payload());
     var metadata = payloads.deserializeOptional(stored.event().metadata());
@@ -44,15 +44,13 @@ final class EventDecoder {
         .handle((done, failure) -> new Decoded(query, stored, payload, metadata));
   }
 
-  /** For a query of a single id. */
+  /** Returns the envelopes for a query by persistence id. */
   List<EventEnvelope> envelopes(Decoded decoded) {
     return envelopes(decoded, new DeliveredItems(QueryStart.BEGINNING));
   }
 
   /**
-   * Returns one envelope for each event that the adapter makes of a stored one. Only the last has
-   * the offset that lies after the stored event, so that a reader which stops between them misses
-   * none.
+   * Returns an envelope for each event that the adapter produces from the stored event. Only the last envelope's offset lies after the stored event, so a reader that stops between the envelopes misses none of them.
    */
   List<EventEnvelope> envelopes(Decoded decoded, DeliveredItems delivered) {
     StampedEvent stored = decoded.stored();

@@ -29,7 +29,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Lists what the partitions hold. Each page is a linearizable read, which ends by its deadline. */
+/** Lists the ids and sizes in the partitions. Each page is a linearizable read that can time out. */
 public final class JournalInventory {
   /** Each id costs a lookup in the store. */
   private static final int PAGE_IDS = 256;
@@ -40,7 +40,7 @@ public final class JournalInventory {
 
   private JournalInventory() {}
 
-  /** Fails while the partition may have a member of 0.3.0. */
+  /** Fails if a member of the partition may still run 0.3.0. */
   public static CompletionStage<Void> requireUpgraded(JournalClient partition) {
     return partition
         .condition()
@@ -99,7 +99,7 @@ public final class JournalInventory {
             failure -> QueryFailures.of("the persistence ids", ScalaFutures.cause(failure)));
   }
 
-  /** Reads a whole table. An id with many items comes several times. */
+  /** Reads the sizes in a whole table. An id with many items can appear several times. */
   public static Source<IdSize, NotUsed> sizes(JournalClient partition, Table table) {
     return items(
         partition,

@@ -22,7 +22,7 @@ final class JournalPages {
   private final QuerySettings settings;
   private final Executor executor;
 
-  /** Each partition has its own, or the reads that wait for one would hold up all queries. */
+  /** Each partition has its own limit, so that an unavailable partition cannot block all queries. */
   private final Map<JournalClient, ReadSlots> slots = new ConcurrentHashMap<>();
 
   JournalPages(JournalClients clients, QuerySettings settings, Executor executor) {

@@ -28,9 +28,7 @@ import org.slf4j.LoggerFactory;
  * Emits the items of several partitions in the order of their stamps. An item is emitted only when
  * every partition has been read past its stamp, so none can appear behind an offset later.
  *
- * <p>A partition whose clock is behind a waiting item is moved on by a command. Only items and the
- * query's offset cause such commands, and never the clock of another partition, so a quiet journal
- * stays quiet. The stage reads only on demand.
+ * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a command that advances the clock. A mere difference between the partitions' clocks causes no command, so queries of an idle journal write nothing. The stage reads only on demand.
  */
 final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(MergeStage.class);
@@ -127,7 +125,8 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         hasBegun = true;
         end = mode == QueryMode.CURRENT ? latest : end;
       } else if (readers.get(0).isIdle()) {
-        // After a restore, only the partition that stores a projection's offset may have passed it.
+        // Ask all partitions: after a restore, the one that stores a projection's offset may be
+        // the only one whose clock has passed that offset.
         readers.get(0).request(journal.lastStamp().toCompletableFuture(), this::onEndOfJournal);
       }
       return hasBegun;
@@ -176,7 +175,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         return cursor.position >= cursor.firstLast && cursor.last >= query.reached();
       }
 
-      /** Takes the next step towards a stamp that the partition has to pass, and then beyond. */
+      /** Sends the next request needed to read the partition up to a stamp, or else continues with newer items. */
       void reach(long needed) {
         if (!isIdle() || cursor.isFull()) {
           return;
@@ -254,7 +253,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         } else if (future == news) {
           news = null;
         } else {
-          return; // a read has taken the place of this wait
+          return; // this wait was superseded by a read
         }
         if (failure == null) {
           onResult.run();

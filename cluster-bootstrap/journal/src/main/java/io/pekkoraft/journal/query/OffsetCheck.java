@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses an offset that lies in an {@link OffsetGap} of the partition which has issued it. The gap
- * of another partition causes only a warning, because the issuer may have gone on while that one
- * was down.
+ * Checks the start offset of a query. The <em>issuer</em> of an offset is the partition that stored its item. An offset in an {@link OffsetGap} of its issuer is refused. A gap in another partition causes only a warning, because the issuer may have kept working while that partition was down.
  */
 final class OffsetCheck<T> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);
@@ -31,8 +29,8 @@ final class OffsetCheck<T> {
   private final OffsetGap.Cause ofImport;
 
   /**
-   * @param partitions those that the query reads
-   * @param ofImport the gap of an import that concerns the query's items
+   * @param partitions the partitions that the query reads
+   * @param ofImport the kind of import gap that applies to the query: events or states
    */
   OffsetCheck(
       JournalClients clients,
@@ -48,9 +46,7 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns the query with the check as a part of the issuer's first read, which is its only
-   * linearizable one. A query never waits for a partition that it does not read. The check follows
-   * that read, so a restore between the two cannot slip through.
+   * Returns the query with the check added to its first read of the issuer, which is the only linearizable read. So a query never waits for a partition that it does not read. The check runs after the read, so that it also detects a restore between the two.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(
@@ -82,7 +78,7 @@ final class OffsetCheck<T> {
     return hasSlice() ? clients.ofSlices(Stamps.slice(stamp), Stamps.slice(stamp)) : partitions;
   }
 
-  /** False for an offset in the style of another plugin, which no restore can lose. */
+  /** Returns false for an offset imported from another plug-in, which a restore cannot lose. */
   private boolean hasSlice() {
     return Stamps.offsetOf(start.reached()) == start.reached();
   }
@@ -99,8 +95,7 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * The reader may have passed events that this partition has lost. It may also have passed the
-   * stamp of an unconfirmed event which the lost majority had dropped, and a recovery has kept.
+   * Warns if the offset lies in a restore gap of a partition other than the issuer. The reader may have seen events that this partition has lost. It may also miss an unconfirmed event that the old majority dropped but the recovery kept.
    */
   private CompletionStage<?> warnIfSetBack(JournalClient other) {
     long offset = Stamps.micros(start.reached());
@@ -112,7 +107,7 @@ final class OffsetCheck<T> {
                     .forEach(gap -> warnUnlessIssuedLater(other, gap)));
   }
 
-  /** Partitions that are restored together end their gaps at different times. */
+  /** Warns unless the offset was issued after the restore. Such an offset can lie in the gap, because the gaps of partitions that are restored together end at different times. */
   private void warnUnlessIssuedLater(JournalClient other, OffsetGap lost) {
     long offset = Stamps.micros(start.reached());
     var unused =
@@ -164,8 +159,7 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * The first parts of a split event have its stamp minus one, which can look like an offset of the
-   * neighbouring partition.
+   * Throws the refusal unless the offset points into an event that an adapter has split. Such an offset is the event's stamp minus one, so it can appear to belong to the neighbouring partition.
    */
   private CompletionStage<?> refuseUnlessWithinEvent(JournalQueryException refusal) {
     long offset = start.reached();

@@ -6,7 +6,7 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.TimestampOffset;
 import scala.collection.immutable.Map;
 
-/** How a stamp is presented as an offset. {@link QueryStart} is the way back. */
+/** Converts stamps to Pekko's offsets. {@link QueryStart} converts offsets back to stamps. */
 enum OffsetFormat {
   SEQUENCE,
   TIMESTAMP;

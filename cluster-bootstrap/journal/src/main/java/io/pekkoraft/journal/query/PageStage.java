@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Emits the pages of a query of one group. It reads only on demand, one page at a time, so a slow
- * consumer costs no memory. The position moves only with an answer, so a read can be repeated at
- * any member.
+ * consumer costs no memory. The group keeps no state for the query, so a read can be retried at any member. The stage waits indefinitely for an unavailable journal, because waiting cannot skip events. It fails if the epoch changes, because delivered events may then be lost.
  */
 final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);
@@ -104,7 +103,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       long from = position;
       long to = end;
       boolean isFirst = !hasAnswer;
-      // Only the current end of the journal can bound a query, or tell that an offset is wrong.
+      // The first read is linearizable, to find the journal's end and to validate the offset.
       await(
           slots.run(
               () -> {

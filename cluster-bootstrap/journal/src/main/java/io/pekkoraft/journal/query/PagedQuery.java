@@ -7,10 +7,10 @@ import io.pekkoraft.journal.protocol.Topic;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The pages that a stream reads. Its positions are stamps, or the sequence numbers of one id.
+ * Describes a query that is read in pages. Positions are stamps, or the sequence numbers of one id.
  *
- * @param name what is read, for messages
- * @param topic the writes that can add to it
+ * @param name a description of the query for messages
+ * @param topic the writes that can add items to the result
  * @param start the position for the first page
  * @param end the last position of interest
  * @param reached the position that the journal must have reached when the stream starts

@@ -6,23 +6,24 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** How far a merged query has read one partition, and the items that it has not emitted yet. */
+/** The read position of a merged query in one partition, and the items that it has not emitted yet. */
 final class PartitionCursor<T> {
-  /** With room for only one page, the partitions would be read one after the other. */
+  /** The number of buffered pages. With only one, the partitions could not be read in parallel. */
   private static final int PAGES = 2;
 
   private final ToLongFunction<T> stampOf;
   private final Deque<Deque<T>> pages = new ArrayDeque<>();
 
-  /** All items up to this stamp were read, and the partition will store no further one. */
+  /** All items up to this stamp were read, and future items will have higher stamps. */
   long position;
 
-  /** The last stamp of the partition, in its first answer and in its latest one. */
+  /** The partition's last stamp according to the first answer. */
   long firstLast;
 
+  /** The partition's last stamp according to the latest answer. */
   long last;
 
-  /** These describe the latest answer. */
+  /** Whether the partition has answered. The index and the epoch come from the latest answer. */
   boolean hasAnswer;
 
   long index;
@@ -51,7 +52,7 @@ final class PartitionCursor<T> {
     return pages.size() >= PAGES;
   }
 
-  /** Returns the stamp of the newest item that waits here, or 0 if there is none. */
+  /** Returns the stamp of the newest buffered item, or 0 if there is none. */
   long newest() {
     return pages.isEmpty() ? 0 : stampOf.applyAsLong(pages.getLast().getLast());
   }

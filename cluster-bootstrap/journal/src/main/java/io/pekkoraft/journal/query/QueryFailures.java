@@ -23,7 +23,7 @@ final class QueryFailures {
     };
   }
 
-  /** Whether a stream waits and tries again. Until its first answer, any epoch will do. */
+  /** Returns whether a stream should retry. An epoch change is harmless before the first answer. */
   static boolean isTemporary(Throwable failure, boolean hasAnswer) {
     if (!(failure instanceof JournalRequestException refusal)) {
       return false;

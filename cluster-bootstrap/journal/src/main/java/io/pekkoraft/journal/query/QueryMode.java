@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.query;
 
-/** Where a stream ends. */
+/** Determines whether a query's stream completes. */
 public enum QueryMode {
-  /** It completes after the items that were stored when it started. */
+  /** The stream completes after the items that were stored when it started. */
   CURRENT,
-  /** It goes on with new items. */
+  /** The stream continues with new items. */
   LIVE
 }

@@ -9,11 +9,11 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.TimestampOffset;
 
 /**
- * An offset in terms of stamps.
+ * The start offset of a query, converted to stamps.
  *
  * @param after the query reads the stamps above this one
- * @param reached a stamp that the journal must have reached if the offset is one of its own
- * @param seen the numbers that were already delivered in the microsecond that follows {@code after}
+ * @param reached a stamp that the journal must have reached for the offset to be valid
+ * @param seen the ids and sequence numbers already delivered in the microsecond that follows {@code after}
  */
 record QueryStart(long after, long reached, Map<String, Long> seen) {
   static final QueryStart BEGINNING = new QueryStart(0, 0, Map.of());
@@ -50,7 +50,7 @@ record QueryStart(long after, long reached, Map<String, Long> seen) {
     }
     long first = Stamps.of(time.getEpochSecond() * 1_000_000 + time.getNano() / 1000, 0);
     Map<String, Long> seen = offset.getSeen();
-    // A plain time is the caller's own choice, and may lie after the latest event.
+    // An offset without seen ids was chosen by the caller, and may lie after the latest event.
     return new QueryStart(Math.max(0, first - 1), seen.isEmpty() ? 0 : first, seen);
   }
 

@@ -75,6 +75,6 @@ final class ReadSlots {
       next = waiting.iterator().next();
       waiting.remove(next);
     }
-    executor.execute(next); // not here, because reads that fail at once would deepen the stack
+    executor.execute(next); // asynchronously, so that immediate failures cannot overflow the stack
   }
 }

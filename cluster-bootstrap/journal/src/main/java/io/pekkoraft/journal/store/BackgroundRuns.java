@@ -6,8 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a long task on request, one run at a time, on a thread that exists only meanwhile. All
- * requests that arrive during a run share the next one, which has the task of the first of them.
+ * Runs long tasks one at a time on a temporary thread. All requests that arrive during a run are merged into one further run, which executes the first request's task.
  */
 final class BackgroundRuns {
   interface Task {

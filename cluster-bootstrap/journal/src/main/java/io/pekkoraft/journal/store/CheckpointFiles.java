@@ -18,7 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
+/** A RocksDB checkpoint that serves as a snapshot of a {@link RocksStore}. Closing deletes its files. */
 record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
 
   private static final String EXPORT = "export";
@@ -46,7 +46,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     return files.stream().anyMatch(file -> file.name().equals("CURRENT"));
   }
 
-  /** Creates a database that shares the tables. RocksDB may change its other files. */
+  /** Creates a database from the files. Table files are linked, and the rest are copied because RocksDB may change them. */
   static void install(List<StateFile> files, Path database) throws IOException {
     CommitDirectories.deleteTree(database);
     Files.createDirectory(database);
@@ -67,7 +67,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     }
   }
 
-  /** The running database never reads its manifest, so only opening a checkpoint finds damage. */
+  /** Verifies the manifest by opening the checkpoint. A running database never reads its manifest, so it cannot detect damage there. */
   static void verifyManifest(Path checkpoint) throws RocksDBException, IOException {
     Set<Path> unlisted = new HashSet<>(tablesOf(checkpoint));
     try (Options options =
@@ -76,7 +76,8 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
       copy.getLiveFilesMetaData()
           .forEach(table -> unlisted.remove(Path.of(checkpoint.toString(), table.fileName())));
     }
-    // RocksDB takes a record with a damaged length for the end, and opens an earlier state.
+    // RocksDB treats a record with a damaged length as the end of the manifest, and silently
+    // opens an earlier state.
     if (!unlisted.isEmpty()) {
       throw new RocksDBException(
           "the manifest lacks " + unlisted.iterator().next().getFileName(),

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** A list of byte strings, each after its length, followed by a CRC-32C of everything before it. */
+/** A file format: length-prefixed byte strings, followed by a CRC-32C of all preceding bytes. */
 final class ChecksummedFile {
   private ChecksummedFile() {}
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commits of a {@link RocksStore} on disk. Each is a directory {@code commit-N} that never
  * changes, and only the one with the highest number counts. A commit is built under another name
- * and renamed when all its files are durable. See docs/format.md. For one thread at a time.
+ * and renamed when all its files are durable. See docs/format.md. Not thread-safe.
  */
 final class CommitDirectories {
   private static final String PREFIX = "commit-";
@@ -54,7 +54,7 @@ final class CommitDirectories {
     publish(place);
   }
 
-  /** Adds a commit which says that the store is empty and has no place. */
+  /** Adds a commit of an empty store, without a log position. */
   void addEmpty() throws IOException {
     removePending();
     Files.createDirectory(root.resolve(PENDING));
@@ -85,13 +85,13 @@ final class CommitDirectories {
     }
   }
 
-  /** Returns the place of the last commit, or null if the committed store is empty. */
+  /** Returns the log position of the last commit, or null if the committed store is empty. */
   byte @Nullable [] lastPlace() throws IOException {
     List<byte[]> record = recordOf(lastNumber());
     return record.size() > 1 ? record.get(1) : null;
   }
 
-  /** Replaces a directory with a database that may be changed, and that equals the last commit. */
+  /** Replaces a directory with a writable copy of the last commit. */
   void copyLastTo(Path target) throws IOException {
     long last = lastNumber();
     List<byte[]> record = recordOf(last);
@@ -102,7 +102,7 @@ final class CommitDirectories {
     }
     for (String line : new String(record.get(0), UTF_8).lines().toList()) {
       Path file = directoryOf(last).resolve(line.substring(0, line.indexOf(' ')));
-      // RocksDB would take a manifest that has lost its end for an earlier, valid one.
+      // RocksDB would mistake a truncated manifest for an earlier, valid one.
       if (!Files.exists(file) || !describe(file).equals(line)) {
         throw StoreErrors.damaged(root, root.relativize(file) + " is missing or changed", null);
       }
@@ -134,7 +134,7 @@ final class CommitDirectories {
     removePending();
   }
 
-  /** RocksDB builds a checkpoint under the given name with a suffix. */
+  /** Removes unfinished commits by prefix, because RocksDB adds a suffix while it builds a checkpoint. */
   private void removePending() throws IOException {
     for (Path path : list(root)) {
       if (nameOf(path).startsWith(PENDING)) {
@@ -167,7 +167,7 @@ final class CommitDirectories {
     Files.deleteIfExists(path);
   }
 
-  /** Returns the fields of a commit's record, and none for the number 0. */
+  /** Returns the fields of a commit's record, or an empty list if the number is 0. */
   private List<byte[]> recordOf(long number) throws IOException {
     if (number == 0) {
       return List.of();
@@ -181,7 +181,7 @@ final class CommitDirectories {
     }
   }
 
-  /** Table files have checksums of their own, and are too large to be read at each commit. */
+  /** Returns a file's name, size and checksum. Table files get no checksum: they have their own, and are too large to read at each commit. */
   private static String describe(Path file) throws IOException {
     String nameAndSize = nameOf(file) + " " + Files.size(file);
     if (isTable(file)) {

@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
 public final class DamagedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedFiles.class);
 
-  /** A disk that damages one store after the other needs an operator. */
+  /** How often a store is replaced automatically. Repeated damage needs an operator's attention. */
   private static final int MAX_COPIES = 3;
 
   private DamagedFiles() {}
 
-  /** For a store on a real disk. */
+  /** Sets aside a store on a real disk. */
   public static void setAside(Path directory) throws IOException {
     try (Storage files = DirectoryStorage.open(directory);
         Stream<Path> all = Files.list(directory)) {
@@ -27,7 +27,7 @@ public final class DamagedFiles {
     }
   }
 
-  /** The names are those of the directory's files and subdirectories. */
+  /** Sets aside a store, given the names of its files and subdirectories. */
   public static void setAside(Storage directory, List<String> names) throws IOException {
     String prefix = freePrefix(directory, names);
     for (String name : names) {

@@ -11,15 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB merges an old file into the next level only if a deeper level is in use. While a young
- * store has only level 0, it rewrites each file by itself, and no deletion meets its value.
+ * Ensures that compactions drop deleted values in a new store. RocksDB merges an old file into the next level only if a deeper level is in use. With only level 0, it rewrites each file separately, so a tombstone is never merged with the value that it deletes.
  */
 final class LastLevel {
   private static final Logger LOG = LoggerFactory.getLogger(LastLevel.class);
 
   private LastLevel() {}
 
-  /** Moves the oldest file to the last level, if that is all that keeps deletions from working. */
+  /** Moves the oldest file to the last level, if all files are in level 0 and some contain tombstones. */
   static void fillIfNeeded(RocksDB rocks) {
     List<LiveFileMetaData> tables = rocks.getLiveFilesMetaData();
     if (tables.stream().anyMatch(table -> table.level() > 0 || table.beingCompacted())
@@ -33,7 +32,7 @@ final class LastLevel {
       options.setOutputFileSizeLimit(RocksOptions.TABLE_BYTES);
       rocks.compactFiles(options, List.of(oldest.fileName()), rocks.numberLevels() - 1, 0, null);
     } catch (RocksDBException e) {
-      // Another compaction was first, or the store has a trouble that its next write reports.
+      // Another compaction has taken the file, or the next write will report the failure.
       LOG.debug("The file {} stays in level 0 until the next commit", oldest.fileName(), e);
     }
   }

@@ -32,7 +32,7 @@ public final class MemoryStore implements OrderedStore {
   private final Storage storage;
   private NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
 
-  /** The number of open views and scans that read {@link #entries}; a write then copies it. */
+  /** The number of open views and scans of {@link #entries}. If there are any, a write copies the map first. */
   private int readers;
 
   /** Increases when the views captured so far become invalid. */
@@ -146,7 +146,7 @@ public final class MemoryStore implements OrderedStore {
     return fields.isEmpty() ? null : fields.get(0);
   }
 
-  /** Returns the place, followed by the keys and values; nothing if there is no commit. */
+  /** Returns the log position, followed by the keys and values; empty if there is no commit. */
   private List<byte[]> readLastCommit() throws IOException {
     if (!storage.list().contains(FILE)) {
       return List.of();

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts and deletions that wait in the heap, so that one native call hands many of them to RocksDB.
+ * Buffers puts and deletions in the heap, so that one native call passes many of them to RocksDB.
  * Only the last write of a key is kept.
  */
 @SuppressWarnings("ArrayAsKeyOfSetOrMap") // the map compares the contents of its keys
 final class PendingWrites {
   private static final int FULL_BYTES = 128 << 10;
 
-  // The layout of RocksDB's WriteBatch, which is stable because its own log files consist of it.
+  // The layout of RocksDB's WriteBatch. It is stable, because RocksDB's log files use it.
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
   private static final int MAX_RECORD_OVERHEAD = 1 + 5 + 5;
   private static final byte DELETION = 0;

@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 
 /**
- * The keys that a purge rewrites next. The step follows the files of the deepest level, which has
- * most of the data, so that none of those is rewritten twice.
+ * The key range that a purge rewrites next. The range ends at a file boundary of the deepest level, which has most of the data, so that no file of that level is rewritten twice.
  *
  * @param last the last key of the step; null if the step reaches the end
  * @param bytes the size of the step's files in that level
@@ -16,13 +15,13 @@ import org.rocksdb.LiveFileMetaData;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record RewriteStep(byte @Nullable [] last, long bytes) {
 
-  /** Each step costs a commit, so it is larger if there is room. */
+  /** The maximum size of a step. Large steps are preferred, because each costs a commit. */
   private static final long MOST_BYTES = 1L << 30;
 
-  /** The files of the other levels need room too, and so does the application. */
+  /** A step uses at most an eighth of the free space, leaving room for other levels and the application. */
   private static final int SHARE_OF_FREE_SPACE = 8;
 
-  /** The step has at least one file, if any is left. */
+  /** Returns the step that starts at a key. It includes at least one file, if any is left. */
   static RewriteStep from(byte[] first, List<LiveFileMetaData> all, long freeBytes) {
     int deepest = all.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
     List<LiveFileMetaData> left =

@@ -14,12 +14,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /**
- * A checkpoint of one moment, which is written while the database takes further writes. RocksDB's
- * own checkpoint would include some of those writes.
+ * A point-in-time checkpoint that is written while the database accepts further writes. RocksDB's own checkpoint would include some of those writes.
  *
- * <p>It begins by switching to a new memtable. When the earlier memtables are flushed and the new
- * one is not, the table files hold exactly the writes up to that moment, and {@link #pin} keeps
- * them. A write that could fill the new memtable has to pin them first.
+ * <p>The constructor switches to a new memtable. Once the earlier memtables are flushed, the table files hold exactly the writes before the switch, and {@link #pin} retains those files. The new memtable must not be flushed before then, so a writer that could fill it has to call {@link #pin} first.
  *
  * <p>The caller keeps the database open during each call.
  */
@@ -63,13 +60,13 @@ final class RocksCheckpoint {
     files = live;
   }
 
-  /** RocksDB has no call that waits for a flush without beginning another. */
+  /** Polls, because RocksDB cannot wait for a flush without starting another. */
   private void awaitFlush() throws RocksDBException {
     for (int polls = 0; rocks.getLongProperty("rocksdb.num-immutable-mem-table") > 0; polls++) {
       if (polls == MAX_POLLS
           || isClosing.getAsBoolean()
           || rocks.getLongProperty(ERRORS) > earlierErrors) {
-        flush(true); // throws the reason why the flush does not end
+        flush(true); // throws the error that blocks the flush
         return;
       }
       LockSupport.parkNanos(POLL_NANOS);
@@ -100,7 +97,7 @@ final class RocksCheckpoint {
       if (name.endsWith(".sst")) {
         Files.createLink(target.resolve(name), file);
       } else if (name.startsWith("MANIFEST-")) {
-        try (InputStream in = Files.newInputStream(file)) { // it has grown since
+        try (InputStream in = Files.newInputStream(file)) { // omit what was appended after pin()
           Files.write(target.resolve(name), in.readNBytes(Math.toIntExact(live.manifestFileSize)));
         }
         Files.writeString(target.resolve("CURRENT"), name + "\n");
@@ -121,6 +118,6 @@ final class RocksCheckpoint {
         return;
       }
     }
-    rocks.enableFileDeletions(); // deletes files, for which no write should wait
+    rocks.enableFileDeletions(); // outside the lock, so that deleting files does not block writes
   }
 }

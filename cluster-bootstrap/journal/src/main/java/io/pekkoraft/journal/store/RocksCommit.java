@@ -5,8 +5,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit of a {@link RocksStore} that has begun. It takes no lock of the store, which leaves the
- * commit directories alone until this commit has ended.
+ * A commit of a {@link RocksStore} that is in progress. It needs no lock on the store, because the store does not touch the commit directories until this commit has ended.
  */
 final class RocksCommit implements PreparedCommit {
   private final RocksDatabase database;
@@ -32,7 +31,7 @@ final class RocksCommit implements PreparedCommit {
     }
   }
 
-  /** Does the work unless another thread has done it, and returns whether the commit is durable. */
+  /** Writes the commit unless another thread already has, and returns whether it is durable. */
   synchronized boolean finish() {
     if (!begun) {
       begun = true;

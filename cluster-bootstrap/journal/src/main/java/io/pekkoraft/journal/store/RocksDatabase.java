@@ -134,7 +134,7 @@ final class RocksDatabase implements AutoCloseable {
     run(() -> LastLevel.fillIfNeeded(rocks));
   }
 
-  /** A commit replaces the previous one and a part of the log, so it must be one that opens. */
+  /** Checks that a checkpoint can be opened, before it replaces the previous commit and part of the Raft log. */
   void verifyCheckpoint(Path directory) {
     run(() -> CheckpointFiles.verifyManifest(directory));
   }
@@ -201,7 +201,7 @@ final class RocksDatabase implements AutoCloseable {
         });
   }
 
-  /** Leaves out the files that are still being written. */
+  /** Returns the table files, excluding those that are still being written. */
   List<LiveFileMetaData> tables() {
     return call(rocks::getLiveFilesMetaData);
   }
@@ -214,7 +214,7 @@ final class RocksDatabase implements AutoCloseable {
     List.copyOf(readers).forEach(reader -> reader.released.join());
   }
 
-  /** A compaction that meets damage makes the next write fail with it. */
+  /** Returns the corruption detected so far, or null. If a compaction finds any, the next write reports it. */
   @Nullable IOException damage() {
     return damage;
   }
@@ -269,7 +269,7 @@ final class RocksDatabase implements AutoCloseable {
     }
   }
 
-  /** Explains a failure, and remembers it if it is damage. */
+  /** Converts a failure to a descriptive exception, and records it if it indicates corruption. */
   IOException noteFailure(RocksDBException e) {
     IOException failure = explain(e, store);
     if (failure instanceof StoreDamagedException) {

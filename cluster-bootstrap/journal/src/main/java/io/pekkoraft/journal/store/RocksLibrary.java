@@ -9,12 +9,12 @@ import org.rocksdb.RocksDB;
 
 /** Loads RocksDB's native library, and explains what to do if that fails. */
 final class RocksLibrary {
-  /** RocksDB is not asked twice: after some failures, it waits for the first attempt to finish. */
+  /** The first failure. Loading is not retried, because RocksDB could then wait forever for the failed attempt. */
   private static @Nullable Throwable failure;
 
   private RocksLibrary() {}
 
-  @SuppressWarnings("StaticAssignmentOfThrowable") // it is only ever the cause of a new one
+  @SuppressWarnings("StaticAssignmentOfThrowable") // used only as the cause of new exceptions
   static synchronized void load() throws IOException {
     if (failure == null) {
       try {
@@ -44,8 +44,7 @@ final class RocksLibrary {
   }
 
   /**
-   * Left to itself, RocksDB unpacks the library under a new name at each start, and deletes it only
-   * at an orderly exit. A loaded library needs its file no longer, so it is deleted at once.
+   * Unpacks and loads the library, and deletes the file at once. By default, RocksDB unpacks it under a new name at each start, and deletes it only at an orderly exit.
    */
   private static void loadWithoutLeftovers() throws IOException {
     NativeLibraryLoader loader = NativeLibraryLoader.getInstance();
@@ -61,7 +60,7 @@ final class RocksLibrary {
         delete(directory);
       }
     }
-    RocksDB.loadLibrary(); // loads nothing twice
+    RocksDB.loadLibrary(); // skips the native library if it was loaded above
   }
 
   private static void delete(Path directory) {

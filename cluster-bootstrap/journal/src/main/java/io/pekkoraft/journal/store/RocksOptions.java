@@ -10,14 +10,14 @@ import org.rocksdb.Options;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How RocksDB is tuned for the databases of one store. Close it after those databases. */
+/** The RocksDB options for the databases of one store. Close the databases before the options. */
 final class RocksOptions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksOptions.class);
 
-  /** One takes writes while the others are flushed. Writes wait when all are full. */
+  /** One memtable accepts writes while the others are flushed. Writes wait when all are full. */
   private static final int MEMTABLES = 3;
 
-  /** A memtable with so many range deletions is flushed. */
+  /** A memtable is flushed when it has this many range deletions. */
   static final int RANGE_DELETIONS = 500;
 
   /** The size of the files that a compaction writes. */
@@ -52,13 +52,12 @@ final class RocksOptions implements AutoCloseable {
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setWriteBufferSize(settings.writeBufferBytes() / settings.stores() / MEMTABLES)
             .setTargetFileSizeBase(TABLE_BYTES)
-            // Limits how much of the next level a file spans, and so the room that compacting it
-            // takes.
+            // Limits a file's overlap with the next level, and thus a compaction's disk usage.
             .setMaxCompactionBytes(4 * TABLE_BYTES)
             .setMaxWriteBufferNumber(MEMTABLES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)
-            // After each range deletion, the next read sorts all those in the memtable again.
+            // After a range deletion, the next read sorts all of the memtable's range deletions.
             .setMemtableMaxRangeDeletions(RANGE_DELETIONS)
             .setTtl(settings.rewriteAfter().toSeconds())
             .setPeriodicCompactionSeconds(settings.rewriteAfter().toSeconds())

@@ -17,13 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store of real processes. It writes to a working database of RocksDB, which has no write-ahead
- * log and may flush and compact whenever it likes. A commit is a checkpoint of that database: a
- * directory of hard links to its immutable files, with the place beside them. Opening and rolling
- * back discard the working database and link a new one from the last commit, so nothing that was
- * written after that commit can survive.
+ * The production store. It writes to a working RocksDB database whose write-ahead log is off, because the Raft log already has every write. RocksDB may flush at any time, so the working files can hold half a transaction. A commit is therefore a checkpoint: a directory with hard links to the immutable files, and with the log position. Opening or rolling back replaces the working database with the last commit, so no later write survives.
  *
- * <p>This class names no type of RocksDB, so that it can report that the library is missing.
+ * <p>This class references no RocksDB types, so that it can report that the library is missing.
  */
 public final class RocksStore implements OrderedStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
@@ -33,19 +29,17 @@ public final class RocksStore implements OrderedStore {
   private static final String PURGE = "purge";
 
   /**
-   * The memory of the stores that are opened with these settings, all of it outside the heap, and
-   * how long they keep deleted values.
+   * The off-heap memory limits and the compaction age of a process's stores.
    *
    * @param cache for data blocks, indexes and bloom filters
-   * @param writeBufferBytes for writes that are not in a file yet. A scan keeps the buffers that it
-   *     began with, so a long one can hold this amount a second time
+   * @param writeBufferBytes for writes that are not in a file yet. A scan retains the buffers that existed at its start, so a long scan can double this amount
    * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
    * @param stores how many stores there are. Each gets an equal part of the write buffers, because
    *     a commit relies on knowing when RocksDB may flush them
    */
   public record Settings(
       SharedCache cache, long writeBufferBytes, Duration rewriteAfter, int stores) {
-    /** For a single store. */
+    /** Creates the settings for a single store. */
     public Settings(long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
       this(new SharedCache(cacheBytes), writeBufferBytes, rewriteAfter, 1);
     }
@@ -72,18 +66,18 @@ public final class RocksStore implements OrderedStore {
   private final BackgroundRuns purges = new BackgroundRuns("pekko-raft-journal-purge");
   private final BackgroundRuns checks = new BackgroundRuns("pekko-raft-journal-check");
 
-  /** Stays closed after a failed rollback, until another one succeeds. */
+  /** The working database. After a failed rollback, it stays closed until a rollback succeeds. */
   private volatile RocksDatabase working;
 
   /** Whether the working database may differ from the last commit. */
   private boolean changed;
 
-  /** Another thread may be writing it. Call {@link #finishCommit} before using {@link #commits}. */
+  /** The commit that another thread may be writing. Call {@link #finishCommit} before using {@link #commits}. */
   private @Nullable RocksCommit prepared;
 
   /**
    * Whether RocksDB has refused the pending writes, as it does when the disk is full. Reads then
-   * fail, so writes must fail too: that stops the member, and its clients turn to the others.
+   * fail, so writes must fail too. A failed write stops the member, and clients switch to other members.
    */
   private boolean isPendingRefused;
 
@@ -317,7 +311,7 @@ public final class RocksStore implements OrderedStore {
     }
   }
 
-  /** The last commit still has links to the files from before the rewrite. */
+  /** Commits again, because the last commit still links to the files from before the rewrite. */
   private void releaseOldFiles(RocksDatabase rewritten, Committer committer) throws IOException {
     synchronized (this) {
       requireOpen(rewritten);

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The errors that all stores report in the same words. */
+/** Creates the exceptions that all store implementations share. */
 final class StoreErrors {
   private StoreErrors() {}
 
@@ -26,7 +26,7 @@ final class StoreErrors {
         cause);
   }
 
-  /** For a failure whose type does not say why it happened. */
+  /** Wraps an unspecific failure. It is reported as a full disk if almost no space is left. */
   static IOException failed(Path directory, Throwable cause) {
     boolean isFull = Files.isDirectory(directory) && directory.toFile().getUsableSpace() < 1 << 20;
     return isFull

@@ -16,7 +16,7 @@ final class StoreFormat {
 
   private StoreFormat() {}
 
-  /** Marks a new directory, and refuses one that this release cannot use as the given kind. */
+  /** Writes the format file if it is missing. Otherwise checks that its kind matches and its version is supported. */
   static void require(Storage directory, String kind) throws IOException {
     if (!directory.list().contains(FILE)) {
       DurableText.replace(directory, FILE, "version = " + VERSION + "\nkind = " + kind + "\n");

@@ -26,8 +26,7 @@ public interface StoreView extends AutoCloseable {
   void scan(byte[] from, byte[] to, Visitor visitor);
 
   /**
-   * Scans like {@link #scan}, but gives up after stepping over about {@code maxDeleted} deleted
-   * entries that the store still holds. Members differ in those, so only queries may use this.
+   * Scans like {@link #scan}, but gives up after skipping about {@code maxDeleted} tombstones. The number of tombstones differs between members, so only queries may use this method.
    *
    * @return false if it gave up, somewhere after the last entry that it visited
    */

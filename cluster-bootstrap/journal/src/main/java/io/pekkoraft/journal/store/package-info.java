@@ -1,6 +1,6 @@
 /**
  * The sorted key-value store in which a member of the replicated journal keeps its state. Start
- * with the port, {@link io.pekkoraft.journal.store.OrderedStore}. Real processes use {@link
+ * with the interface {@link io.pekkoraft.journal.store.OrderedStore}. Real processes use {@link
  * io.pekkoraft.journal.store.RocksStore}, and simulated processes use {@link
  * io.pekkoraft.journal.store.MemoryStore}.
  */
