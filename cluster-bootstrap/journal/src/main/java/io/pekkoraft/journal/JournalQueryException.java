@@ -1,7 +1,7 @@
 package io.pekkoraft.journal;
 
 import io.pekkoraft.annotation.StableApi;
-import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.ItemPosition;
 import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -39,7 +39,7 @@ public final class JournalQueryException extends RuntimeException {
 
   private final Reason reason;
   private final transient @Nullable Offset lastKept;
-  private transient @Nullable ItemPlace unreadable;
+  private transient @Nullable ItemPosition unreadable;
 
   @InternalApi
   public JournalQueryException(
@@ -73,14 +73,14 @@ public final class JournalQueryException extends RuntimeException {
 
   /** Records the item that cannot be read, so that a projection can skip it. */
   @InternalApi
-  public JournalQueryException at(ItemPlace item) {
+  public JournalQueryException at(ItemPosition item) {
     unreadable = item;
     return this;
   }
 
   /** Returns the item that cannot be read. */
   @InternalApi
-  public Optional<ItemPlace> unreadable() {
+  public Optional<ItemPosition> unreadable() {
     return Optional.ofNullable(unreadable);
   }
 }

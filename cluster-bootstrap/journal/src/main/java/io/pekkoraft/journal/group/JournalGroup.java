@@ -121,7 +121,7 @@ public final class JournalGroup implements SystemService {
 
   /** Returns the addresses of the member processes, as far as this process knows them. */
   public CompletionStage<? extends Collection<String>> contactPoints() {
-    return partitions.get(0).fromOutside().addresses();
+    return partitions.get(0).remoteView().addresses();
   }
 
   /** Returns the partitions in the order of their slices. */
@@ -144,7 +144,7 @@ public final class JournalGroup implements SystemService {
 
   @Override
   public Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group) {
-    return partition(group).filter(it -> it.member().isEmpty()).map(it -> it.fromOutside()::why);
+    return partition(group).filter(it -> it.member().isEmpty()).map(it -> it.remoteView()::why);
   }
 
   @Override

@@ -173,7 +173,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   /**
    * Proposes a no-op command through the local member. Returns its log index, or 0 on failure.
    */
-  public CompletionStage<Long> writeNothing(Duration timeout) {
+  public CompletionStage<Long> proposeNoOp(Duration timeout) {
     LocalMember member = hosted();
     return member == null
         ? CompletableFuture.completedFuture(0L)
@@ -184,12 +184,12 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   }
 
   /** Returns the view of the group for a process without a member. */
-  DistantJournal fromOutside() {
+  RemotePartition remoteView() {
     String placementGroup =
         isPlaced() && groups.data() == null
             ? PartitionNames.placementGroupOf(settings.partitioning().journal())
             : null;
-    return new DistantJournal(here, name(), group(), placementGroup);
+    return new RemotePartition(here, name(), group(), placementGroup);
   }
 
   /** Empty in a process without a member. */
@@ -250,7 +250,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         .store()
         .verify()
         .thenCompose(
-            done -> present.member().read(query, ReadConsistency.local(), DistantJournal.TIMEOUT));
+            done -> present.member().read(query, ReadConsistency.local(), RemotePartition.TIMEOUT));
   }
 
   private synchronized GroupRoute startOnce() {

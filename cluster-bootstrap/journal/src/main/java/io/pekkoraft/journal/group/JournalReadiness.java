@@ -94,7 +94,7 @@ final class JournalReadiness {
         .thenCompose(
             health ->
                 health.ready()
-                    ? own.read(LOCK, ReadConsistency.local(), DistantJournal.TIMEOUT)
+                    ? own.read(LOCK, ReadConsistency.local(), RemotePartition.TIMEOUT)
                         .thenApply(lock -> recordLock(partition, lock, health))
                     : askOthers(partition));
   }
@@ -102,9 +102,9 @@ final class JournalReadiness {
   private CompletionStage<RaftHealth> askOthers(JournalPartition partition) {
     return partition
         .group()
-        .readIn(EpochBinding.NONE, LOCK, ReadConsistency.linearizable(), DistantJournal.TIMEOUT)
+        .readIn(EpochBinding.NONE, LOCK, ReadConsistency.linearizable(), RemotePartition.TIMEOUT)
         .thenCombine(
-            partition.fromOutside().health(), (lock, health) -> recordLock(partition, lock, health));
+            partition.remoteView().health(), (lock, health) -> recordLock(partition, lock, health));
   }
 
   private RaftHealth recordLock(JournalPartition partition, ReadOutcome lock, RaftHealth health) {

@@ -66,7 +66,7 @@ final class PartitionCountCheck {
             Collections.min(List.of(timeout.dividedBy(2), ASK_AFTER)),
             () -> {
               if (any.group().epoch() == 0) {
-                any.fromOutside().askForGroups(compare);
+                any.remoteView().askForGroups(compare);
               }
             });
     return ready.exceptionallyCompose(

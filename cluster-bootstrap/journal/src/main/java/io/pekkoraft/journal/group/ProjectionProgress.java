@@ -23,7 +23,7 @@ public final class ProjectionProgress {
   private final TimeAndChance time;
 
   /** The latest envelope, which may be in progress, failed or finished. */
-  private @Nullable Supplier<EnvelopePlace> envelope;
+  private @Nullable Supplier<EnvelopePosition> envelope;
 
   /** The revision of the stored offset from which the projection reached the latest envelope. */
   private long revision;
@@ -79,7 +79,7 @@ public final class ProjectionProgress {
   }
 
   /** Records an envelope that is passed to the handler, or that the source cannot read. */
-  public synchronized void reached(Supplier<EnvelopePlace> next) {
+  public synchronized void reached(Supplier<EnvelopePosition> next) {
     busy();
     envelope = next;
     isUnfinished = true;
@@ -138,7 +138,7 @@ public final class ProjectionProgress {
     return (failure().isPresent() && isUnfinished) || stalled().compareTo(STUCK_AFTER) >= 0;
   }
 
-  public synchronized Optional<EnvelopePlace> stuckAt() {
+  public synchronized Optional<EnvelopePosition> stuckAt() {
     return isStuck() && isUnfinished
         ? Optional.ofNullable(envelope).map(Supplier::get)
         : Optional.empty();

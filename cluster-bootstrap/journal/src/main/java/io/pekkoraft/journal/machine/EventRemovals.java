@@ -59,7 +59,7 @@ final class EventRemovals {
     }
   }
 
-  void workOff(DeletionBudget budget) {
+  void removePending(DeletionBudget budget) {
     while (!isEmpty() && !budget.isSpent()) {
       List<Map.Entry<byte[], Removal>> first = new ArrayList<>();
       store.scan(

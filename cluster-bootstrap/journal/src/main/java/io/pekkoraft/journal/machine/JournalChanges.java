@@ -197,7 +197,7 @@ final class JournalChanges {
 
   /** Removes keys of deleted events, up to the budget of one command. */
   void removeSome() {
-    removals.workOff(new DeletionBudget(deletionUnits));
+    removals.removePending(new DeletionBudget(deletionUnits));
   }
 
   /** Returns null in version 1. */

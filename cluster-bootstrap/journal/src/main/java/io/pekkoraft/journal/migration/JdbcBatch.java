@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 
 /** Collects the rows of several items, and inserts them in one transaction. */
 final class JdbcBatch implements AutoCloseable {
-  private static final int MOST_ITEMS = 1000;
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_ITEMS = 1000;
+  private static final int MAX_BYTES = 4 << 20;
 
   private final Connection connection;
   private final UnaryOperator<String> toSql;
@@ -59,7 +59,7 @@ final class JdbcBatch implements AutoCloseable {
 
   /** Commits if the batch is full. */
   void endItem() throws SQLException {
-    if (++items == MOST_ITEMS || bytes >= MOST_BYTES) {
+    if (++items == MAX_ITEMS || bytes >= MAX_BYTES) {
       commit();
     }
   }

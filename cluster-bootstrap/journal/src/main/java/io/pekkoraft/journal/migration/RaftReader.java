@@ -30,7 +30,7 @@ final class RaftReader {
   private static final String ACTION = "read the replicated journal";
 
   /** Reading in the order of the stamps keeps a page for each entity type in the heap. */
-  private static final int MOST_TYPES = 256;
+  private static final int MAX_TYPES = 256;
 
   /** The number of events buffered for each entity type, divided among the partitions. */
   private static final int PAGE_EVENTS = 256;
@@ -56,7 +56,7 @@ final class RaftReader {
   Optional<Items> eventsInOrder() {
     Set<String> types = new TreeSet<>();
     for (String id : eventIds()) {
-      if (types.add(Stamps.entityTypeOf(id)) && types.size() > MOST_TYPES) {
+      if (types.add(Stamps.entityTypeOf(id)) && types.size() > MAX_TYPES) {
         return Optional.empty();
       }
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Answers one request for stored data. It does not take ownership of ids, so running entities can keep writing. */
 final class EntityReads {
-  private static final int MOST_ITEMS = 1000;
+  private static final int MAX_ITEMS = 1000;
 
   /** A page ends with the item that reaches this size. */
   private static final int PAGE_BYTES = 512 << 10;
@@ -50,9 +50,9 @@ final class EntityReads {
 
   private int limit() {
     long limit = request.number("limit");
-    if (limit < 1 || limit > MOST_ITEMS) {
+    if (limit < 1 || limit > MAX_ITEMS) {
       throw new IllegalArgumentException(
-          "The limit must be from 1 to " + MOST_ITEMS + ", but is " + limit + ".");
+          "The limit must be from 1 to " + MAX_ITEMS + ", but is " + limit + ".");
     }
     return (int) limit;
   }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EraseRun {
   private static final Logger LOG = LoggerFactory.getLogger(EraseRun.class);
-  private static final int MOST_IDS = 1000;
+  private static final int MAX_IDS = 1000;
   private static final int PARALLELISM = 32;
 
   /** The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion. */
@@ -53,8 +53,8 @@ final class EraseRun {
   private final Set<String> unfinished = new ConcurrentSkipListSet<>();
 
   EraseRun(RequestScope outer, List<String> ids) {
-    if (ids.isEmpty() || ids.size() > MOST_IDS) {
-      throw new IllegalArgumentException("Name from 1 to " + MOST_IDS + " ids.");
+    if (ids.isEmpty() || ids.size() > MAX_IDS) {
+      throw new IllegalArgumentException("Name from 1 to " + MAX_IDS + " ids.");
     }
     if (ids.stream().anyMatch(id -> id.startsWith(ProjectionName.PREFIX))) {
       throw new IllegalArgumentException(
@@ -64,7 +64,7 @@ final class EraseRun {
         new RequestScope(
             outer.journal(),
             outer.endpoint(),
-            TimeLimit.in(outer.system(), outer.limit().mostOfIt()));
+            TimeLimit.in(outer.system(), outer.limit().leftWithMargin()));
     this.ids = ids.stream().distinct().toList();
     Partitioning partitioning = outer.journal().settings().partitioning();
     this.groups =
@@ -212,7 +212,7 @@ final class EraseRun {
     }
     return scope
         .endpoint()
-        .ask(report.text("address"), job.request().with("groups", groups), scope.limit().mostOfIt())
+        .ask(report.text("address"), job.request().with("groups", groups), scope.limit().leftWithMargin())
         .handle(
             (answer, failure) -> {
               if (failure != null) {

@@ -48,7 +48,7 @@ final class NodePurge {
 
   CompletionStage<FieldTree> stores() {
     return scope
-        .each(partitions, 1, partition -> partition.purge(limit.mostOfIt()))
+        .each(partitions, 1, partition -> partition.purge(limit.leftWithMargin()))
         .thenApplyAsync(
             purged -> {
               partitions.forEach(this::noteCopies);
@@ -126,7 +126,7 @@ final class NodePurge {
       WalStore wal, JournalPartition partition, Map<String, Long> marks) {
     limit.check();
     return partition
-        .writeNothing(limit.left())
+        .proposeNoOp(limit.left())
         .thenCompose(this::afterPause)
         .thenCompose(index -> cut(partition, index))
         .thenCompose(this::afterPause)
@@ -174,7 +174,7 @@ final class NodePurge {
       return completedFuture(member == null);
     }
     return partition
-        .writeNothing(limit.left())
+        .proposeNoOp(limit.left())
         .thenCompose(later -> run.dropLogThrough(index, Math.max(index, later), limit.left()))
         .thenApply(done -> true);
   }

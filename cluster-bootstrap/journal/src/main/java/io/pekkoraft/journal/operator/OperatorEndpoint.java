@@ -38,7 +38,7 @@ public final class OperatorEndpoint implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorEndpoint.class);
   private static final String NAME = "pekko-raft.journal-admin";
   private static final Duration REPEAT_EVERY = Duration.ofMillis(500);
-  private static final int MOST_UNANSWERED = 20;
+  private static final int MAX_UNANSWERED = 20;
 
   /** How long a result is kept for duplicates. A sender that gets no replies gives up sooner. */
   private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
@@ -142,7 +142,7 @@ public final class OperatorEndpoint implements Extension {
   }
 
   private void repeat(Call call, Waiting asked) {
-    if (asked.unanswered().incrementAndGet() > MOST_UNANSWERED) {
+    if (asked.unanswered().incrementAndGet() > MAX_UNANSWERED) {
       asked
           .answer()
           .completeExceptionally(
@@ -155,7 +155,7 @@ public final class OperatorEndpoint implements Extension {
       return;
     }
     try {
-      FieldTree timed = asked.request().with("millis", asked.limit().mostOfIt().toMillis());
+      FieldTree timed = asked.request().with("millis", asked.limit().leftWithMargin().toMillis());
       Transport.of(system).recipient(call.process(), NAME).tell(message(call, Kind.REQUEST, timed));
       scheduler.schedule(REPEAT_EVERY, () -> repeat(call, asked));
     } catch (IllegalArgumentException unfit) {

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.admin.JournalAdminException;
-import io.pekkoraft.journal.group.EnvelopePlace;
+import io.pekkoraft.journal.group.EnvelopePosition;
 import io.pekkoraft.journal.group.ProjectionWatch;
 import io.pekkoraft.journal.group.RunningProjection;
 import io.pekkoraft.journal.protocol.ProjectionName;
@@ -124,7 +124,7 @@ final class ProjectionChange {
     return Deadlines.fail(
         scope.system(),
         watch.whenRunsEnded(name),
-        scope.limit().mostOfIt(),
+        scope.limit().leftWithMargin(),
         storedBut()
             + "its handler is still working. Pause it again to wait longer, or restart "
             + scope.system().address()
@@ -200,7 +200,7 @@ final class ProjectionChange {
   }
 
   private CompletionStage<Object> afterFailingEvent(StoredOffset stored) {
-    EnvelopePlace at = running == null ? null : watch.progressOf(name).stuckAt().orElse(null);
+    EnvelopePosition at = running == null ? null : watch.progressOf(name).stuckAt().orElse(null);
     Object offset = at == null ? null : at.offset();
     if (at == null
         || offset == null

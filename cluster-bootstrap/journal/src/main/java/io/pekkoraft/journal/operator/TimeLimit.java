@@ -28,7 +28,7 @@ record TimeLimit(ActorSystem<?> system, long endNanos) {
   }
 
   /** Returns the remaining time, minus a margin for reporting a failure. */
-  Duration mostOfIt() {
+  Duration leftWithMargin() {
     Duration left = left();
     return left.minus(Collections.min(List.of(left.dividedBy(10), Duration.ofSeconds(10))));
   }

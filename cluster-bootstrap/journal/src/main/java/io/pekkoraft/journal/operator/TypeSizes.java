@@ -16,7 +16,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Adds up the stored items by entity type. It reads one page at a time, to limit the load on the members. */
 final class TypeSizes {
-  private static final int MOST_TYPES = 1000;
+  private static final int MAX_TYPES = 1000;
 
   /** The name for all types beyond the limit. No real entity type contains a {@code |}. */
   private static final String OTHER = "|other";
@@ -65,7 +65,7 @@ final class TypeSizes {
       String type = Stamps.entityTypeOf(size.persistenceId());
       Sum sum =
           sums.computeIfAbsent(
-              sums.size() < MOST_TYPES || sums.containsKey(type) ? type : OTHER,
+              sums.size() < MAX_TYPES || sums.containsKey(type) ? type : OTHER,
               first -> new Sum());
       sum.items.merge(table, size.items(), Long::sum);
       sum.bytes += size.bytes();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders a stored value as text, using the application's serializers. */
 final class ValueText {
-  private static final int MOST_CHARS = 256 << 10;
-  private static final int MOST_REMARK_CHARS = 500;
+  private static final int MAX_CHARS = 256 << 10;
+  private static final int MAX_REMARK_CHARS = 500;
   private static final String JACKSON = "org.apache.pekko.serialization.jackson.";
 
   private ValueText() {}
@@ -77,17 +77,17 @@ final class ValueText {
   }
 
   private static FieldTree withContent(FieldTree item, String field, String content) {
-    return content.length() <= MOST_CHARS
+    return content.length() <= MAX_CHARS
         ? item.with(field, content)
-        : item.with("text", content.substring(0, MOST_CHARS))
+        : item.with("text", content.substring(0, MAX_CHARS))
             .with(
                 "problem",
-                "It is cut after %d of %d characters.".formatted(MOST_CHARS, content.length()));
+                "It is cut after %d of %d characters.".formatted(MAX_CHARS, content.length()));
   }
 
   static String brief(Object value) {
     String text = UserCode.call(value::toString, thrown -> value.getClass().getName());
-    return text.length() <= MOST_REMARK_CHARS ? text : text.substring(0, MOST_REMARK_CHARS) + "...";
+    return text.length() <= MAX_REMARK_CHARS ? text : text.substring(0, MAX_REMARK_CHARS) + "...";
   }
 
   static String ofOffset(@Nullable Object offset) {

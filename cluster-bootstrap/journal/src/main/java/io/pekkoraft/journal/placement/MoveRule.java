@@ -46,7 +46,7 @@ final class MoveRule {
   /**
    * Returns the configuration that the leader should change to, which may be the current one.
    *
-   * @param ready the result of a {@link CopyCheck}; it matters only while the partition moves
+   * @param ready the result of a {@link ReplicaCheck}; it matters only while the partition moves
    */
   static Configuration next(PlacementTable table, RaftStatus leader, Set<NodeId> ready) {
     Configuration present = leader.configuration();

@@ -68,7 +68,7 @@ public final class PlacementAgent {
     this.startNanos = scheduler.monotonicNanos();
     this.client = new TableClient(member, scheduler);
     RemovalCheck removal = new RemovalCheck(RemoteAdmin.of(here.system()), here.book());
-    CopyCheck copies = new CopyCheck(RemoteAdmin.of(here.system()), here.book());
+    ReplicaCheck copies = new ReplicaCheck(RemoteAdmin.of(here.system()), here.book());
     this.partitions = replicas.stream().map(LocalReplica::name).collect(Collectors.toSet());
     this.keepers =
         replicas.stream()
@@ -86,7 +86,7 @@ public final class PlacementAgent {
       return;
     }
     if (member.isReplaced()) {
-      keepers.forEach(ReplicaKeeper::stopForGood);
+      keepers.forEach(ReplicaKeeper::stopPermanently);
       return;
     }
     var unused =

@@ -33,7 +33,7 @@ final class ReplicaKeeper {
   private final LocalReplica replica;
   private final NodeId self;
   private final RemovalCheck removal;
-  private final CopyCheck copies;
+  private final ReplicaCheck copies;
   private final Executor mayBlock;
   private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
   private int roundsNotReady;
@@ -49,7 +49,7 @@ final class ReplicaKeeper {
       LocalReplica replica,
       NodeId self,
       RemovalCheck removal,
-      CopyCheck copies,
+      ReplicaCheck copies,
       Executor mayBlock) {
     this.replica = replica;
     this.self = self;
@@ -103,7 +103,7 @@ final class ReplicaKeeper {
   /**
    * Stops the replica after the current step and keeps its data. Called when the journal was recovered without this node. The old group may still have a majority, and would then never notice that it was replaced.
    */
-  void stopForGood() {
+  void stopPermanently() {
     work =
         work.thenCompose(finished -> status())
             .thenComposeAsync(

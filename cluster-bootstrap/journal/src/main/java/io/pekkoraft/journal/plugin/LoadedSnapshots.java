@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadedSnapshots implements Extension {
   /** No replay follows if the entity stops or has another journal, so old loads are forgotten. */
-  private static final int MOST_LOADS = 10_000;
+  private static final int MAX_LOADS = 10_000;
 
   private static final ExtensionId<LoadedSnapshots> ID =
       new ExtensionId<>() {
@@ -44,7 +44,7 @@ final class LoadedSnapshots implements Extension {
     Load load = new Load(id, sequenceNr);
     Recoveries others = loads.remove(load);
     loads.put(load, new Recoveries(criteria, epoch, others == null ? 1 : others.count() + 1));
-    if (loads.size() > MOST_LOADS) {
+    if (loads.size() > MAX_LOADS) {
       loads.remove(loads.keySet().iterator().next());
     }
   }

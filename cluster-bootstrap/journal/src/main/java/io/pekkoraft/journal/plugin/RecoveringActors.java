@@ -49,17 +49,17 @@ final class RecoveringActors {
     if (waiting.isEmpty()) {
       actors.remove(id);
     }
-    return new PaceOfActor(actor);
+    return new ActorPace(actor);
   }
 
   /**
    * Delays each page until the actor has handled the previous one. Single events are still delivered at long intervals, because Pekko fails a recovery if no event arrives between two ticks of {@code recovery-event-timeout}.
    */
-  private final class PaceOfActor implements PagedReplay.Pace {
+  private final class ActorPace implements PagedReplay.Pace {
     private final ActorRef actor;
     private CompletableFuture<Object> handled = CompletableFuture.completedFuture(true);
 
-    PaceOfActor(ActorRef actor) {
+    ActorPace(ActorRef actor) {
       this.actor = actor;
     }
 

@@ -11,7 +11,7 @@ final class SkippedNumbers {
   static final String NEXT_WRITER = "";
 
   /** If a gap is forgotten, the next write fails, and the entity recovers. */
-  private static final int MOST_GAPS = 10_000;
+  private static final int MAX_GAPS = 10_000;
 
   /** The numbers after {@code stored}, up to and including {@code last}. */
   private record Gap(long stored, long last) {}
@@ -37,7 +37,7 @@ final class SkippedNumbers {
       return;
     }
     gaps.put(new Writer(id, writer), new Gap(stored, last));
-    if (gaps.size() > MOST_GAPS) {
+    if (gaps.size() > MAX_GAPS) {
       gaps.remove(gaps.keySet().iterator().next());
     }
   }

@@ -3,13 +3,13 @@ package io.pekkoraft.journal.projection;
 import com.typesafe.config.Config;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.JournalQueryException;
-import io.pekkoraft.journal.group.EnvelopePlace;
+import io.pekkoraft.journal.group.EnvelopePosition;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import io.pekkoraft.journal.group.ProjectionWatch;
 import io.pekkoraft.journal.group.RunningProjection;
 import io.pekkoraft.journal.projection.ProjectionPlan.Backoff;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
-import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
@@ -299,8 +299,8 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     timers.startSingleTimer(new Restart(), delay);
   }
 
-  private static EnvelopePlace placeOf(ItemPlace item) {
-    return new EnvelopePlace(
+  private static EnvelopePosition placeOf(ItemPosition item) {
+    return new EnvelopePosition(
         item.persistenceId(),
         item.number(),
         Offset.sequence(Stamps.offsetOf(item.stamp())),

@@ -1,7 +1,7 @@
 package io.pekkoraft.journal.projection;
 
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.journal.group.EnvelopePlace;
+import io.pekkoraft.journal.group.EnvelopePosition;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,12 +71,12 @@ final class WatchedHandler<E> extends Handler<E> {
         + UserCode.call(() -> String.valueOf(source.extractOffset(envelope)), thrown -> "unknown");
   }
 
-  private EnvelopePlace placeOf(E envelope) {
+  private EnvelopePosition placeOf(E envelope) {
     Object number = field(envelope, "sequenceNr").or(() -> field(envelope, "revision")).orElse(0L);
     Optional<Object> offset =
         UserCode.call(
             () -> Optional.<Object>of(source.extractOffset(envelope)), thrown -> Optional.empty());
-    return new EnvelopePlace(
+    return new EnvelopePosition(
         field(envelope, "persistenceId", "%s"),
         number instanceof Long known ? known : 0,
         offset.orElse(null),

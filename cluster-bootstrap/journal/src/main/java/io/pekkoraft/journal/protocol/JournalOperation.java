@@ -125,14 +125,14 @@ public sealed interface JournalOperation
    */
   record Report(String node, long epoch, long micros, boolean isDiskLow, int voters, int needed)
       implements JournalOperation {
-    private static final int MOST_VOTERS = 255;
+    private static final int MAX_VOTERS = 255;
 
     public Report {
       JournalLimits.checkId(node);
       JournalLimits.require(
           micros >= 0 && micros <= Stamps.LATEST_MICROS, "a clock cannot have this time");
       JournalLimits.require(
-          0 < needed && needed <= voters && voters <= MOST_VOTERS, "the voters are miscounted");
+          0 < needed && needed <= voters && voters <= MAX_VOTERS, "the voters are miscounted");
     }
 
     @Override

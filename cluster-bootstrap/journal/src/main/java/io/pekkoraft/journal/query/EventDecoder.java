@@ -4,7 +4,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
-import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ final class EventDecoder {
       UserCode.rethrowIfFatal(thrown);
       throw QueryFailures.unreadable(
           decoded.query(),
-          new ItemPlace(id, event.sequenceNr(), stored.stamp(), event.timestamp()),
+          new ItemPosition(id, event.sequenceNr(), stored.stamp(), event.timestamp()),
           ScalaFutures.cause(thrown));
     }
     int count = adapted.size();

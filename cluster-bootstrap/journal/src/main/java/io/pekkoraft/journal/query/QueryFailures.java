@@ -3,7 +3,7 @@ package io.pekkoraft.journal.query;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
 import io.pekkoraft.journal.client.JournalRequestException;
-import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.Stamps;
 import org.apache.pekko.persistence.query.Offset;
 
@@ -77,7 +77,7 @@ final class QueryFailures {
         null);
   }
 
-  static JournalQueryException unreadable(String query, ItemPlace item, Throwable cause) {
+  static JournalQueryException unreadable(String query, ItemPosition item, Throwable cause) {
     return new JournalQueryException(
             Reason.UNREADABLE_VALUE,
             query,

@@ -6,7 +6,7 @@ import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
-import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
@@ -113,7 +113,7 @@ final class StateChanges {
     if (failure != null) {
       throw QueryFailures.unreadable(
           query,
-          new ItemPlace(id, state.revision(), state.stamp(), state.timestamp()),
+          new ItemPosition(id, state.revision(), state.stamp(), state.timestamp()),
           ScalaFutures.cause(failure));
     }
     Offset offset =

@@ -16,7 +16,7 @@ import org.rocksdb.LiveFileMetaData;
 record RewriteStep(byte @Nullable [] last, long bytes) {
 
   /** The maximum size of a step. Large steps are preferred, because each costs a commit. */
-  private static final long MOST_BYTES = 1L << 30;
+  private static final long MAX_BYTES = 1L << 30;
 
   /** A step uses at most an eighth of the free space, leaving room for other levels and the application. */
   private static final int SHARE_OF_FREE_SPACE = 8;
@@ -30,7 +30,7 @@ record RewriteStep(byte @Nullable [] last, long bytes) {
             .filter(file -> Arrays.compareUnsigned(file.largestKey(), first) >= 0)
             .sorted(Comparator.comparing(LiveFileMetaData::largestKey, Arrays::compareUnsigned))
             .toList();
-    long most = Math.min(MOST_BYTES, freeBytes / SHARE_OF_FREE_SPACE);
+    long most = Math.min(MAX_BYTES, freeBytes / SHARE_OF_FREE_SPACE);
     long bytes = 0;
     for (int i = 0; i < left.size(); i++) {
       // The files of level 0 overlap, so RocksDB compacts them together anyway.

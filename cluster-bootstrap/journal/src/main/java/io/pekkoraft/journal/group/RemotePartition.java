@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The health and the status of a partition of the journal, for a process that has no member of it.
  */
-final class DistantJournal {
+final class RemotePartition {
   /** Pekko Management gives a health check one second. */
   static final Duration TIMEOUT = Duration.ofMillis(800);
 
@@ -42,7 +42,7 @@ final class DistantJournal {
    * @param placementGroup the group whose members are the storage nodes; null if this process knows
    *     them without asking
    */
-  DistantJournal(
+  RemotePartition(
       ProcessContext here, String name, EpochRoute group, @Nullable String placementGroup) {
     this.here = here;
     this.name = name;
@@ -102,7 +102,7 @@ final class DistantJournal {
     CompletionStage<Optional<Explanation>> best =
         CompletableFuture.completedFuture(Optional.empty());
     for (String address : new TreeSet<>(addresses)) {
-      best = best.thenCombine(ask(address, about), DistantJournal::moreAdvanced);
+      best = best.thenCombine(ask(address, about), RemotePartition::moreAdvanced);
     }
     return best;
   }

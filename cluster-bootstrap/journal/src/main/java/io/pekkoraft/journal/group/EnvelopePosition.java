@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param offset null if the source does not provide it
  * @param createdMillis 0 if the source does not provide it
  */
-public record EnvelopePlace(
+public record EnvelopePosition(
     String persistenceId, long number, @Nullable Object offset, long createdMillis) {}

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Asks the members of a partition whether their replicas are ready. The leader tracks only their logs, and a member with a complete log can still have a failed or lagging store.
  */
-record CopyCheck(RemoteAdmin admin, AddressBook book) {
+record ReplicaCheck(RemoteAdmin admin, AddressBook book) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Completes with the members that answer this leader and are ready. */
