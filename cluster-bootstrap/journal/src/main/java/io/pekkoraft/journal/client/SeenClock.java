@@ -58,8 +58,8 @@ final class SeenClock {
       warnAt.set(proposed + WARN_AFTER_MICROS);
     } else if (proposed >= due && warnAt.compareAndSet(due, proposed + WARN_EVERY_MICROS)) {
       LOG.warn(
-          "The journal does not take over this node's time of day, which is {} s beyond the limit"
-              + " that the clocks of most voters set. Check the clocks of all nodes.",
+          "The journal does not adopt this node's time of day, which is {} s beyond the limit"
+              + " derived from the voters' clocks. Check the clocks of all nodes.",
           TimeUnit.MICROSECONDS.toSeconds(proposed - clock));
     }
   }

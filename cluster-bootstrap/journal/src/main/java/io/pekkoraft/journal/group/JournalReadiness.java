@@ -32,8 +32,7 @@ final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();
 
   private static final String LOCKED =
-      "the journal is locked by an import that has not finished. Let it finish, or run it again. A"
-          + " program that imports has to call JournalMigration.of before whenReady";
+      "the journal is locked by an import that has not finished. Let it finish, or run it again";
 
   private final List<JournalPartition> partitions;
   private final @Nullable PlacementGroup placement;

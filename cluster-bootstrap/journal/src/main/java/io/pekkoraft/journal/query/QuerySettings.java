@@ -21,7 +21,7 @@ record QuerySettings(
       LoggerFactory.getLogger(QuerySettings.class)
           .warn(
               "{}.offsets = timestamp is deprecated. The offset store of R2DBC projections drops"
-                  + " an entity's events without a word after a gap in its sequence numbers, or"
+                  + " an entity's events silently after a gap in its sequence numbers, or"
                   + " when ranges of slices are merged. Use sequence; see docs/journal-queries.md.",
               PATH);
     }

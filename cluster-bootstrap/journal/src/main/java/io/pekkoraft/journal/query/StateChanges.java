@@ -53,7 +53,7 @@ final class StateChanges {
   <A> Source<DurableStateChange<A>, NotUsed> byTag(String tag, Offset offset, QueryMode mode) {
     if (tag.isEmpty()) {
       throw new IllegalArgumentException(
-          "the empty text means that a state has no tag. Query such states by slices");
+          "an empty tag means that a state has no tag. Query such states by slices");
     }
     return selected(StampSelection.tag(tag), offset, mode);
   }
