@@ -32,7 +32,8 @@ public final class JournalMigration {
   /**
    * The contents of the target after a successful migration.
    *
-   * @param emptiedIds the number of ids whose events are all deleted, so that only their highest sequence number was copied
+   * @param emptiedIds the number of ids whose events are all deleted, so that only their highest
+   *     sequence number was copied
    * @param notes messages about data that could not be migrated, and about remaining manual steps
    */
   public record Report(
@@ -57,7 +58,8 @@ public final class JournalMigration {
   }
 
   /**
-   * Creates a migration. The strings are the plug-in ids of the other journal, snapshot store and durable-state store, or {@link #NONE}.
+   * Creates a migration. The strings are the plug-in ids of the other journal, snapshot store and
+   * durable-state store, or {@link #NONE}.
    */
   public static JournalMigration of(
       ActorSystem<?> system, String journal, String snapshots, String states) {
@@ -65,7 +67,8 @@ public final class JournalMigration {
   }
 
   /**
-   * Sets the read journal whose {@code currentPersistenceIds} are imported. It also supplies the timestamps of events if the source replays events without them. Not needed for JDBC.
+   * Sets the read journal whose {@code currentPersistenceIds} are imported. It also supplies the
+   * timestamps of events if the source replays events without them. Not needed for JDBC.
    */
   public JournalMigration query(String pluginId) {
     this.query = Objects.requireNonNull(pluginId, "pluginId");
@@ -73,7 +76,9 @@ public final class JournalMigration {
   }
 
   /**
-   * Sets the persistence ids to import, as an alternative to {@link #query}. The list must have no duplicates, and is iterated several times. An import from JDBC ignores it. The import is refused if the source has no data for one of the ids.
+   * Sets the persistence ids to import, as an alternative to {@link #query}. The list must have no
+   * duplicates, and is iterated several times. An import from JDBC ignores it. The import is
+   * refused if the source has no data for one of the ids.
    */
   public JournalMigration persistenceIds(Iterable<String> all) {
     this.ids = ListedIds.of(Objects.requireNonNull(all, "all"));
@@ -117,7 +122,8 @@ public final class JournalMigration {
   }
 
   /**
-   * Sets a listener that receives the name of the current step and the number of items processed. It is called at the start of each step and after every 1,000 items.
+   * Sets a listener that receives the name of the current step and the number of items processed.
+   * It is called at the start of each step and after every 1,000 items.
    */
   public JournalMigration onProgress(BiConsumer<String, Long> listener) {
     this.progress = Objects.requireNonNull(listener, "listener");

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The assignment of the journal's partitions to nodes, as the partitions' leaders last reported it. See {@link RaftJournal#placement}. {@link #toString} returns a readable summary. Immutable.
+ * The assignment of the journal's partitions to nodes, as the partitions' leaders last reported it.
+ * See {@link RaftJournal#placement}. {@link #toString} returns a readable summary. Immutable.
  */
 @StableApi
 public final class JournalPlacement {

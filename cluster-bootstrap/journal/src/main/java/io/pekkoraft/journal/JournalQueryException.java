@@ -65,7 +65,8 @@ public final class JournalQueryException extends RuntimeException {
   }
 
   /**
-   * Returns the offset at which the surviving history ends, if the query's offset was lost in a restore or a recovery. A query from the returned offset gets all new events.
+   * Returns the offset at which the surviving history ends, if the query's offset was lost in a
+   * restore or a recovery. A query from the returned offset gets all new events.
    */
   public Optional<Offset> lastKeptOffset() {
     return Optional.ofNullable(lastKept);

@@ -167,7 +167,11 @@ public final class RaftJournal implements Extension {
    * Call it on every member: in a process that stores nothing, it does nothing. The write-ahead log
    * keeps its copies until their segments are reused, and backups keep theirs.
    *
-   * @return a stage that completes when the member's files no longer contain the deleted data. It waits for any backup or transfer that still uses older files. It fails with a {@link TimeoutException} after {@code timeout}, but a running rewrite continues. Partitions are purged one after the other, and each call begins with the first, so allow enough time for all
+   * @return a stage that completes when the member's files no longer contain the deleted data. It
+   *     waits for any backup or transfer that still uses older files. It fails with a {@link
+   *     TimeoutException} after {@code timeout}, but a running rewrite continues. Partitions are
+   *     purged one after the other, and each call begins with the first, so allow enough time for
+   *     all
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

@@ -35,7 +35,8 @@ import scala.Function0;
  * context.spawn(mails.behavior(), "mails");
  * }</pre>
  *
- * <p>This class does not implement {@code Projection}, which would need Pekko's internal API. Instances are immutable: each option returns a copy.
+ * <p>This class does not implement {@code Projection}, which would need Pekko's internal API.
+ * Instances are immutable: each option returns a copy.
  *
  * @param <O> the type of the offsets, for which the actor system must have a serializer
  * @param <E> the type of the envelopes
@@ -54,7 +55,8 @@ public final class RaftProjection<O, E> {
    *
    * @param id the name under which the offset is stored
    * @param handler creates a handler at each start and restart
-   * @throws IllegalArgumentException if the source has mergeable or verifiable offsets, like the Kafka source
+   * @throws IllegalArgumentException if the source has mergeable or verifiable offsets, like the
+   *     Kafka source
    */
   public static <O, E> RaftProjection<O, E> atLeastOnce(
       ProjectionId id, SourceProvider<O, E> source, Supplier<? extends Handler<E>> handler) {

@@ -12,18 +12,24 @@ public final class Erasure extends JournalValue {
   }
 
   /**
-   * Returns whether the data was removed from the stores and logs of all members. The result can also be true for a misspelled id, so check {@link #unknownIds} too.
+   * Returns whether the data was removed from the stores and logs of all members. The result can
+   * also be true for a misspelled id, so check {@link #unknownIds} too.
    */
   public boolean isComplete() {
     return tree.flag("complete");
   }
 
-  /** Returns messages that say where data may remain and what to do; empty if the erasure is complete. */
+  /**
+   * Returns messages that say where data may remain and what to do; empty if the erasure is
+   * complete.
+   */
   public List<String> unfinished() {
     return tree.texts("unfinished");
   }
 
-  /** Returns descriptions of the data that is never erased, such as the id itself and older backups. */
+  /**
+   * Returns descriptions of the data that is never erased, such as the id itself and older backups.
+   */
   public List<String> remains() {
     return tree.texts("remains");
   }

@@ -28,7 +28,8 @@ import org.apache.pekko.persistence.query.Sequence;
  * JournalAdmin.get(system).events("Cart|42", 1, 100).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>The returned stages fail with a {@link JournalAdminException}, even for an invalid argument. There is no access control: any process that can reach a node over Artery can use all operations.
+ * <p>The returned stages fail with a {@link JournalAdminException}, even for an invalid argument.
+ * There is no access control: any process that can reach a node over Artery can use all operations.
  */
 @StableApi
 public final class JournalAdmin {

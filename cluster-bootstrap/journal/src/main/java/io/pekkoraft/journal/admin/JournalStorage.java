@@ -29,8 +29,8 @@ public final class JournalStorage extends JournalValue {
   }
 
   /**
-   * Returns the time of the newest complete backup set that {@code raft backup} has fetched, or that is in
-   * any node's {@code pekko-raft.backup.directory}.
+   * Returns the time of the newest complete backup set that {@code raft backup} has fetched, or
+   * that is in any node's {@code pekko-raft.backup.directory}.
    */
   public Optional<Instant> lastBackup() {
     return tree.find("lastBackup", String.class).map(Instant::parse);

@@ -40,16 +40,16 @@ public final class ProjectionStatus extends JournalValue {
   }
 
   /**
-   * Returns the age of the current event, or zero while the projection waits for events. The result is empty if
-   * the projection is paused or does not run.
+   * Returns the age of the current event, or zero while the projection waits for events. The result
+   * is empty if the projection is paused or does not run.
    */
   public Optional<Duration> lag() {
     return tree.find("lagMillis", Long.class).map(Duration::ofMillis);
   }
 
   /**
-   * Returns whether the projection has failed on its current event, or has been failing or waiting for its
-   * handler for 30 seconds.
+   * Returns whether the projection has failed on its current event, or has been failing or waiting
+   * for its handler for 30 seconds.
    */
   public boolean isStuck() {
     return tree.flag("stuck");

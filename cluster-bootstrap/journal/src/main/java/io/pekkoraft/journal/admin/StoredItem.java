@@ -38,9 +38,7 @@ public final class StoredItem extends JournalValue {
     return tree.text("type");
   }
 
-  /**
-   * Returns the serialized size, or a lower bound for a snapshot that is too large to show.
-   */
+  /** Returns the serialized size, or a lower bound for a snapshot that is too large to show. */
   public long bytes() {
     return tree.number("bytes");
   }
@@ -51,7 +49,8 @@ public final class StoredItem extends JournalValue {
   }
 
   /**
-   * Returns the content if there is no JSON: the object's {@code toString}, or the bytes as UTF-8 if they cannot be deserialized.
+   * Returns the content if there is no JSON: the object's {@code toString}, or the bytes as UTF-8
+   * if they cannot be deserialized.
    */
   public Optional<String> text() {
     return tree.find("text", String.class);

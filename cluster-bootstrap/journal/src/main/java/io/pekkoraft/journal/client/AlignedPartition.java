@@ -24,9 +24,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route that aligns a partition's clock with the other partitions at the start of each epoch. A restore or a recovery can set one partition's clock back behind offsets that readers already hold, and those readers would skip its new events. So the first command of an epoch records the epoch and advances the clock to the latest clock of the other partitions.
+ * A route that aligns a partition's clock with the other partitions at the start of each epoch. A
+ * restore or a recovery can set one partition's clock back behind offsets that readers already
+ * hold, and those readers would skip its new events. So the first command of an epoch records the
+ * epoch and advances the clock to the latest clock of the other partitions.
  *
- * <p>Every client delays its commands until the partition is aligned, but only the first client has to read the other clocks. In state machine version 2, partitions that do not answer are ignored: one lost partition must not block the rest, and the clock jumps past the lost stamps anyway. Changes of the migration lock store no items and are sent at once. Thread-safe.
+ * <p>Every client delays its commands until the partition is aligned, but only the first client has
+ * to read the other clocks. In state machine version 2, partitions that do not answer are ignored:
+ * one lost partition must not block the rest, and the clock jumps past the lost stamps anyway.
+ * Changes of the migration lock store no items and are sent at once. Thread-safe.
  */
 final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
@@ -108,7 +114,9 @@ final class AlignedPartition implements EpochRoute {
 
     private CompletionStage<Outcome> askOthers(boolean skipsSilent) {
       Duration timeout =
-          skipsSilent ? Collections.min(List.of(CLOCK_READ_TIMEOUT, timeLeft().dividedBy(2))) : timeLeft();
+          skipsSilent
+              ? Collections.min(List.of(CLOCK_READ_TIMEOUT, timeLeft().dividedBy(2)))
+              : timeLeft();
       CompletionStage<Map<String, ReadOutcome>> clocks =
           CompletableFuture.completedFuture(new LinkedHashMap<>());
       for (var group : others.entrySet()) {

@@ -172,7 +172,9 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   /**
-   * Clears the id's owner if {@code fence-by-recovery} is off. An owner left from when the setting was on would cause snapshot changes to be rejected. Snapshot operations have no flag to ignore the owner, so an empty event deletion is sent first to clear it.
+   * Clears the id's owner if {@code fence-by-recovery} is off. An owner left from when the setting
+   * was on would cause snapshot changes to be rejected. Snapshot operations have no flag to ignore
+   * the owner, so an empty event deletion is sent first to clear it.
    */
   private void endOwnership(String id) {
     if (!settings.fenceByRecovery()) {

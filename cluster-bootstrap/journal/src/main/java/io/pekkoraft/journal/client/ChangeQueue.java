@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending changes of a client. A {@linkplain PendingChange.Lane lane} is a sequence of changes to one id that must stay in order. At most one change per lane is ready or in flight, so reordered or retried commands cannot break that order. Not thread-safe.
+ * The pending changes of a client. A {@linkplain PendingChange.Lane lane} is a sequence of changes
+ * to one id that must stay in order. At most one change per lane is ready or in flight, so
+ * reordered or retried commands cannot break that order. Not thread-safe.
  */
 final class ChangeQueue {
   private final Set<PendingChange> all = new LinkedHashSet<>();
@@ -88,7 +90,9 @@ final class ChangeQueue {
   }
 
   /**
-   * Prepares the next operation of a multi-step change, and puts the change at the end of the queue. Later changes in its lane also get the new deadline, so that they do not time out behind a large deletion.
+   * Prepares the next operation of a multi-step change, and puts the change at the end of the
+   * queue. Later changes in its lane also get the new deadline, so that they do not time out behind
+   * a large deletion.
    */
   void proceed(PendingChange change, long value, long deadline) {
     int before = change.operation.length;
@@ -108,7 +112,9 @@ final class ChangeQueue {
     change.end();
   }
 
-  /** Makes the next change in the lane ready. The given change must have ended and not be in flight. */
+  /**
+   * Makes the next change in the lane ready. The given change must have ended and not be in flight.
+   */
   void release(PendingChange change) {
     if (change.successor == null) {
       lastOfLane.remove(change.lane);

@@ -20,7 +20,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches changes into commands, and retries each change until its result is known or its deadline has passed. Unless too many commands are in flight, a change is sent as soon as the caller has finished its current burst of requests. So batches grow under load, and add no latency otherwise.
+ * Batches changes into commands, and retries each change until its result is known or its deadline
+ * has passed. Unless too many commands are in flight, a change is sent as soon as the caller has
+ * finished its current burst of requests. So batches grow under load, and add no latency otherwise.
  *
  * <p>The lock is never held while the group is called or a result is completed.
  */
@@ -29,7 +31,9 @@ final class ChangeSender {
   private static final Duration TICK = Duration.ofMillis(100);
 
   /**
-   * Once this many bytes are queued, they are sent without waiting for the end of the burst. A larger command would save little, and the group can process this one while the caller prepares the next.
+   * Once this many bytes are queued, they are sent without waiting for the end of the burst. A
+   * larger command would save little, and the group can process this one while the caller prepares
+   * the next.
    */
   private static final int ENOUGH_BYTES = 96 << 10;
 
@@ -81,7 +85,9 @@ final class ChangeSender {
   }
 
   /**
-   * Submits a change that is fenced only by its sequence number or revision. These numbers can repeat after a restore, so the change then fails unless this process has read or written the id in the current epoch.
+   * Submits a change that is fenced only by its sequence number or revision. These numbers can
+   * repeat after a restore, so the change then fails unless this process has read or written the id
+   * in the current epoch.
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
@@ -239,7 +245,11 @@ final class ChangeSender {
     }
   }
 
-  /** Returns whether to prepend a {@code Close} that advances the partition to the {@link SeenClock}. Lock changes get none, because no clock may advance until an import has locked all partitions. */
+  /**
+   * Returns whether to prepend a {@code Close} that advances the partition to the {@link
+   * SeenClock}. Lock changes get none, because no clock may advance until an import has locked all
+   * partitions.
+   */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
         && operations.get(0).length + CLOSE_BYTES <= maxOperationBytes()
@@ -253,7 +263,10 @@ final class ChangeSender {
    */
   private record Sent(List<PendingChange> changes, int operations, GroupEpoch epoch, long micros) {}
 
-  /** Handles a command's outcome. If {@code sends} is false, the caller's loop sends the next command, which avoids recursion. */
+  /**
+   * Handles a command's outcome. If {@code sends} is false, the caller's loop sends the next
+   * command, which avoids recursion.
+   */
   private void settle(Sent sent, Outcome outcome, boolean sends) {
     List<PendingChange> batch = sent.changes;
     GroupEpoch epoch = sent.epoch;

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the {@link JournalOperation.Close} operations that advance a partition's clock for the queries of this process. Requests are merged, so that at most one is in flight and at most one is sent every 20 ms. Thread-safe.
+ * Sends the {@link JournalOperation.Close} operations that advance a partition's clock for the
+ * queries of this process. Requests are merged, so that at most one is in flight and at most one is
+ * sent every 20 ms. Thread-safe.
  */
 final class CloseSender {
   private static final Duration INTERVAL = Duration.ofMillis(20);

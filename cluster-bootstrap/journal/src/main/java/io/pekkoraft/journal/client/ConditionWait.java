@@ -27,7 +27,9 @@ public final class ConditionWait {
     this.isReached = isReached;
   }
 
-  /** Waits until the keys of deleted events are removed. A large deletion is confirmed before that. */
+  /**
+   * Waits until the keys of deleted events are removed. A large deletion is confirmed before that.
+   */
   public static CompletionStage<Boolean> forRemovals(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {
     return new ConditionWait(
@@ -35,7 +37,9 @@ public final class ConditionWait {
         .poll(timeout);
   }
 
-  /** Waits for state machine version 2, to which a new partition switches soon after it is ready. */
+  /**
+   * Waits for state machine version 2, to which a new partition switches soon after it is ready.
+   */
   public static CompletionStage<Boolean> forVersion2(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {
     return new ConditionWait(system, partition, all -> !all.isEmpty()).poll(timeout);

@@ -5,6 +5,7 @@ import io.pekkoraft.journal.protocol.EntitySnapshot;
 /**
  * A snapshot that was read from the journal.
  *
- * @param epoch the group's epoch at the time of the read. The id's history may differ in other epochs
+ * @param epoch the group's epoch at the time of the read. The id's history may differ in other
+ *     epochs
  */
 public record FoundSnapshot(EntitySnapshot snapshot, long epoch) {}

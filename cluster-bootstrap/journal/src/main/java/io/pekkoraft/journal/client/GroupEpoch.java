@@ -6,10 +6,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The client's state for one epoch of the group. Log indexes can repeat in the next epoch, so the client creates a new instance for each epoch. Thread-safe.
+ * The client's state for one epoch of the group. Log indexes can repeat in the next epoch, so the
+ * client creates a new instance for each epoch. Thread-safe.
  */
 final class GroupEpoch {
-  /** The maximum size of {@link #known}. An evicted entity fails at its next write, and recovers. */
+  /**
+   * The maximum size of {@link #known}. An evicted entity fails at its next write, and recovers.
+   */
   private static final int MAX_KNOWN = 100_000;
 
   private final EpochBinding binding;

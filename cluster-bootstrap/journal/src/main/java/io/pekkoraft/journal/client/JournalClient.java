@@ -41,7 +41,8 @@ public interface JournalClient extends AutoCloseable {
 
   /**
    * Makes this process the only writer of an id, and returns its highest sequence number, or 0. An
-   * earlier write is either included in that number or refused. The last open request in the log wins, so a delayed request from another process can take the ownership away again.
+   * earlier write is either included in that number or refused. The last open request in the log
+   * wins, so a delayed request from another process can take the ownership away again.
    */
   default CompletionStage<Long> open(String persistenceId) {
     return open(persistenceId, Runnable::run);
@@ -62,7 +63,8 @@ public interface JournalClient extends AutoCloseable {
   }
 
   /**
-   * Like {@link #write(String, long, List)}, for a caller that may be about to make further requests. The requests of such a burst share one command.
+   * Like {@link #write(String, long, List)}, for a caller that may be about to make further
+   * requests. The requests of such a burst share one command.
    *
    * @param afterBurst runs a task when the caller has made those requests
    */
@@ -135,7 +137,8 @@ public interface JournalClient extends AutoCloseable {
 
   /**
    * Waits until an entry after {@code index} may have written to a topic, or the group is in
-   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waiting callers share one request to the group.
+   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waiting callers
+   * share one request to the group.
    *
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
    *     you no longer wait
@@ -143,7 +146,8 @@ public interface JournalClient extends AutoCloseable {
   CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch);
 
   /**
-   * Advances the partition's clock so that all future stamps exceed the given one. A read with {@link #seenSoFar} then includes all items up to that stamp. Concurrent calls share a command.
+   * Advances the partition's clock so that all future stamps exceed the given one. A read with
+   * {@link #seenSoFar} then includes all items up to that stamp. Concurrent calls share a command.
    */
   CompletableFuture<Void> passStamp(long stamp);
 
@@ -162,7 +166,10 @@ public interface JournalClient extends AutoCloseable {
   /** Returns how many changes and reads have failed for a reason. */
   long failures(JournalRequestException.Reason reason);
 
-  /** Fails all pending changes, pending {@link #awaitNews} calls and later requests. Leaves the group open. */
+  /**
+   * Fails all pending changes, pending {@link #awaitNews} calls and later requests. Leaves the
+   * group open.
+   */
   @Override
   void close();
 }

@@ -9,7 +9,9 @@ import java.util.List;
  *
  * @param timeout how long a request, or each step of a multi-step request, is retried
  * @param maxCommandBytes the size of the largest command that the group accepts
- * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail. Snapshot changes fail at half of this limit. A new snapshot is also rejected while the snapshots being saved add up to this size
+ * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail.
+ *     Snapshot changes fail at half of this limit. A new snapshot is also rejected while the
+ *     snapshots being saved add up to this size
  * @param commandsInFlight how many commands may be in flight. Further writes are queued
  * @param fenceByRecovery whether {@link JournalClient#open} fences the id's previous writer
  */

@@ -18,9 +18,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the live queries of a process when their {@link Topic} is written. All waiting queries share one long-polling read. The group answers that read after applying its next entry, and returns the topics written since the previous answer. Thread-safe.
+ * Wakes the live queries of a process when their {@link Topic} is written. All waiting queries
+ * share one long-polling read. The group answers that read after applying its next entry, and
+ * returns the topics written since the previous answer. Thread-safe.
  *
- * <p>No write is missed: each answer starts at the log index where the previous one ended, and a new waiter is first checked against the earlier answers. If the writes in some index range are unknown, all waiters that may have missed one are woken.
+ * <p>No write is missed: each answer starts at the log index where the previous one ended, and a
+ * new waiter is first checked against the earlier answers. If the writes in some index range are
+ * unknown, all waiters that may have missed one are woken.
  */
 final class NewsWatch {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
@@ -156,7 +160,10 @@ final class NewsWatch {
     return waitsByName.values().stream().flatMap(Set::stream).filter(condition).toList();
   }
 
-  /** Starts the next read. Only a quick failure delays it, since timeouts are normal in an idle journal. */
+  /**
+   * Starts the next read. Only a quick failure delays it, since timeouts are normal in an idle
+   * journal.
+   */
   private void afterRead(boolean hasFailedQuickly) {
     if (hasFailedQuickly) {
       link.after(AFTER_FAILURE, this::round, this::close);

@@ -24,7 +24,8 @@ final class PendingChange {
   /** The changes in one lane are sent one at a time, which keeps their order. */
   record Lane(Kind kind, String persistenceId) {
     /**
-     * Returns the lane for a change. Deletions share the lane of events, so that they cannot delete a later write. Lock changes share it too, which keeps them in order with the import.
+     * Returns the lane for a change. Deletions share the lane of events, so that they cannot delete
+     * a later write. Lock changes share it too, which keeps them in order with the import.
      */
     static Lane of(Kind kind, String persistenceId) {
       return new Lane(

@@ -6,7 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest clock value that this process has seen in any partition. With several partitions, each command first advances its partition's clock to this value. So a write gets a higher stamp than everything that its process has written or read before, regardless of clock skew. Thread-safe.
+ * The latest clock value that this process has seen in any partition. With several partitions, each
+ * command first advances its partition's clock to this value. So a write gets a higher stamp than
+ * everything that its process has written or read before, regardless of clock skew. Thread-safe.
  */
 final class SeenClock {
   private static final Logger LOG = LoggerFactory.getLogger(SeenClock.class);
@@ -41,7 +43,8 @@ final class SeenClock {
   }
 
   /**
-   * Records the clock value in a partition's answer, and warns if this node's time stays ahead of it.
+   * Records the clock value in a partition's answer, and warns if this node's time stays ahead of
+   * it.
    *
    * @param clock the partition's clock, or 0 in state machine version 1
    * @param proposed the time of day that this node sent in the command

@@ -17,7 +17,10 @@ final class EarlierJournal {
 
   private EarlierJournal() {}
 
-  /** Returns whether the group is the journal's placement group or one of its partitions, for any partition count. */
+  /**
+   * Returns whether the group is the journal's placement group or one of its partitions, for any
+   * partition count.
+   */
   static boolean isPart(String journal, String group) {
     return group.equals(journal)
         || PartitionNames.ofGroup(group).whole().equals(journal)
@@ -25,7 +28,9 @@ final class EarlierJournal {
   }
 
   /**
-   * Searches the directory of scheduled backups, and returns a description of a backup of the journal. If none is found, describes an unreadable entry that could be one, or returns an empty string. Blocks.
+   * Searches the directory of scheduled backups, and returns a description of a backup of the
+   * journal. If none is found, describes an unreadable entry that could be one, or returns an empty
+   * string. Blocks.
    */
   static String backup(Config config, String journal) {
     BackupSchedule.Settings schedule = BackupSchedule.Settings.of(config);

@@ -38,7 +38,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** The system service of the replicated journal. It owns the partitions and this process's clients. */
+/**
+ * The system service of the replicated journal. It owns the partitions and this process's clients.
+ */
 public final class JournalGroup implements SystemService {
   private final ProcessContext here;
   private final LocalGroups localGroups;
@@ -180,7 +182,9 @@ public final class JournalGroup implements SystemService {
     return placement.table();
   }
 
-  /** Without placement, this omits unready local members, which the general health check reports. */
+  /**
+   * Without placement, this omits unready local members, which the general health check reports.
+   */
   @Override
   public CompletionStage<RaftHealth> health() {
     if (awaited != null && placement != null && placement.isBeingAdded(awaited)) {

@@ -51,7 +51,10 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of the replicated journal: the local member, its store, and the route to the group. Requests go to the local member while it can serve them. A witness, or a process without a member, uses remote members. With placement, the local member is started and deleted as replicas move.
+ * One partition of the replicated journal: the local member, its store, and the route to the group.
+ * Requests go to the local member while it can serve them. A witness, or a process without a
+ * member, uses remote members. With placement, the local member is started and deleted as replicas
+ * move.
  */
 public final class JournalPartition implements SystemGroup, LocalReplica {
   /** How long a purge step waits for its commit, and for a backup that uses the old files. */
@@ -170,9 +173,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return storeDirectory().map(JournalMeters::size).orElse(0.0).longValue();
   }
 
-  /**
-   * Proposes a no-op command through the local member. Returns its log index, or 0 on failure.
-   */
+  /** Proposes a no-op command through the local member. Returns its log index, or 0 on failure. */
   public CompletionStage<Long> proposeNoOp(Duration timeout) {
     LocalMember member = hosted();
     return member == null

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Each replica that this node should have is ready.
- *   <li>Each partition has answered once since the start, and at least one works now. If all had to work, one failed partition would make every node unready.
+ *   <li>Each partition has answered once since the start, and at least one works now. If all had to
+ *       work, one failed partition would make every node unready.
  *   <li>No partition is locked by an import.
  * </ul>
  */

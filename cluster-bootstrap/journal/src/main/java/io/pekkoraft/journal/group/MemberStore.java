@@ -14,7 +14,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that is opened lazily, when the local member first needs its state. So the slow opening runs on the state machine's thread, a failure shows in the member's status, and a member that replaces a damaged one gets a new store.
+ * A store that is opened lazily, when the local member first needs its state. So the slow opening
+ * runs on the state machine's thread, a failure shows in the member's status, and a member that
+ * replaces a damaged one gets a new store.
  */
 final class MemberStore implements OrderedStore {
 

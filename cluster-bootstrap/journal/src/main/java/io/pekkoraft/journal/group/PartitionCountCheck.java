@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a partition count that differs from that of the journal's first start. The count is part of the group names, so a wrong count refers to other groups. Those groups cannot form: formation needs all listed nodes, and a node with journal data refuses to start with a wrong count.
+ * Detects a partition count that differs from that of the journal's first start. The count is part
+ * of the group names, so a wrong count refers to other groups. Those groups cannot form: formation
+ * needs all listed nodes, and a node with journal data refuses to start with a wrong count.
  */
 final class PartitionCountCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCountCheck.class);
@@ -39,7 +41,9 @@ final class PartitionCountCheck {
     }
   }
 
-  /** Returns {@code ready}, with a more specific failure if another process has a different count. */
+  /**
+   * Returns {@code ready}, with a more specific failure if another process has a different count.
+   */
   static CompletionStage<Done> explain(
       ActorSystem<?> system,
       Partitioning configured,

@@ -86,7 +86,10 @@ final class PlacementGroup implements SystemGroup {
     this.hadTable = held.contains(name());
   }
 
-  /** Rejects turning placement off, because the listed nodes would then re-create the partitions that have moved away. */
+  /**
+   * Rejects turning placement off, because the listed nodes would then re-create the partitions
+   * that have moved away.
+   */
   static void requireNeverUsed(String journal, List<String> held) {
     if (held.contains(PartitionNames.placementGroupOf(journal))) {
       throw OperatorException.configuration(
@@ -187,7 +190,8 @@ final class PlacementGroup implements SystemGroup {
   }
 
   /**
-   * Waits until the local replicas that have just moved away are deleted. Such a replica would count as hosted here, but could not change its group's membership.
+   * Waits until the local replicas that have just moved away are deleted. Such a replica would
+   * count as hosted here, but could not change its group's membership.
    */
   private CompletionStage<Done> afterDeletions(Duration longest) {
     CompletableFuture<Done> over =
@@ -254,12 +258,15 @@ final class PlacementGroup implements SystemGroup {
     return member
         .status()
         .thenCompose(
-            status -> JournalReadiness.ofMember(name(), isEstablished(member, status) ? null : member))
+            status ->
+                JournalReadiness.ofMember(name(), isEstablished(member, status) ? null : member))
         .thenCombine(present.health(hadTable), RaftHealth::and);
   }
 
   /**
-   * Returns whether the local member is an established member of the placement group. No leader is required, since losing a zone can cost this group its majority while all partitions work. But a member that has lost its disk must be able to vote again before the next disk is replaced.
+   * Returns whether the local member is an established member of the placement group. No leader is
+   * required, since losing a zone can cost this group its majority while all partitions work. But a
+   * member that has lost its disk must be able to vote again before the next disk is replaced.
    */
   private boolean isEstablished(LocalMember member, RaftStatus status) {
     if (hasData && !hadTable && member.epoch() == 0) {

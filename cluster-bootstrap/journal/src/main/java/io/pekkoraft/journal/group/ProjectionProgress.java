@@ -73,7 +73,10 @@ public final class ProjectionProgress {
     }
   }
 
-  /** Returns whether all envelopes between this revision's offset and the latest envelope were handled. */
+  /**
+   * Returns whether all envelopes between this revision's offset and the latest envelope were
+   * handled.
+   */
   public synchronized boolean comesFrom(long stored) {
     return revision == stored;
   }
@@ -93,7 +96,9 @@ public final class ProjectionProgress {
     }
   }
 
-  /** Records a pause or a stop. A failed envelope is remembered, so that it can still be skipped. */
+  /**
+   * Records a pause or a stop. A failed envelope is remembered, so that it can still be skipped.
+   */
   public synchronized void halted() {
     isRunning = false;
     stalledSinceNanos = null;
@@ -133,7 +138,9 @@ public final class ProjectionProgress {
     return Optional.ofNullable(cause);
   }
 
-  /** Returns whether the projection has failed on its current envelope, or has stalled for too long. */
+  /**
+   * Returns whether the projection has failed on its current envelope, or has stalled for too long.
+   */
   public synchronized boolean isStuck() {
     return (failure().isPresent() && isUnfinished) || stalled().compareTo(STUCK_AFTER) >= 0;
   }
@@ -161,7 +168,8 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Like {@link #lag}, but uses the processing time as a lower bound if the envelope has no creation time. Empty only if the projection cannot receive envelopes.
+   * Like {@link #lag}, but uses the processing time as a lower bound if the envelope has no
+   * creation time. Empty only if the projection cannot receive envelopes.
    */
   synchronized Optional<Duration> leastLag() {
     return getsEnvelopes() ? Optional.of(lag().orElseGet(this::stalled)) : Optional.empty();
@@ -183,7 +191,8 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Returns why the projection is stuck, as text to follow its name, or an empty string. The text contains no entity id, because every status page shows it.
+   * Returns why the projection is stuck, as text to follow its name, or an empty string. The text
+   * contains no entity id, because every status page shows it.
    */
   synchronized String trouble() {
     Duration stalled = stalled();

@@ -15,7 +15,8 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * Reports this process's projections in the meters and in {@code raft why}. This class uses no types of Pekko Projections, which is an optional dependency. Thread-safe.
+ * Reports this process's projections in the meters and in {@code raft why}. This class uses no
+ * types of Pekko Projections, which is an optional dependency. Thread-safe.
  */
 public final class ProjectionWatch implements Extension {
   private static final ExtensionId<ProjectionWatch> ID =

@@ -50,7 +50,9 @@ final class RemotePartition {
     this.placementGroup = placementGroup;
   }
 
-  /** Checks the health with a linearizable read, which needs a leader and a majority as entities do. */
+  /**
+   * Checks the health with a linearizable read, which needs a leader and a majority as entities do.
+   */
   CompletionStage<RaftHealth> health() {
     return group
         .readIn(
@@ -81,7 +83,10 @@ final class RemotePartition {
         .thenApply(Optional::orElseThrow);
   }
 
-  /** Adds the storage nodes' addresses. With placement, none of the listed nodes may have the partition. */
+  /**
+   * Adds the storage nodes' addresses. With placement, none of the listed nodes may have the
+   * partition.
+   */
   private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
     if (placementGroup == null) {
       return CompletableFuture.completedFuture(listed);

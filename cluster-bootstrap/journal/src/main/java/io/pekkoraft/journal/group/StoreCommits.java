@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Commits a partition's store periodically and when free disk space shrinks. Files that RocksDB has replaced stay on disk until the next commit. They contain deleted data, and can fill the disk even without writes, because RocksDB rewrites all files of the same age together. Watching the free space avoids having to track those files.
+ * Commits a partition's store periodically and when free disk space shrinks. Files that RocksDB has
+ * replaced stay on disk until the next commit. They contain deleted data, and can fill the disk
+ * even without writes, because RocksDB rewrites all files of the same age together. Watching the
+ * free space avoids having to track those files.
  */
 final class StoreCommits {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
@@ -54,7 +57,10 @@ final class StoreCommits {
                 every, every, task, ExecutionContext.fromExecutor(here.mayBlock()));
   }
 
-  /** Commits when half of the free space above the low-disk threshold is used up, so that replaced files never make the disk low. */
+  /**
+   * Commits when half of the free space above the low-disk threshold is used up, so that replaced
+   * files never make the disk low.
+   */
   private void commitIfRoomHasShrunk() {
     DiskSpace.Reading now = disk.recent();
     mostFreeBytes = Math.max(mostFreeBytes, now.freeBytes());

@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this node's time of day and low-disk flag to a partition, while the local member is a voter. A report is sent three times a minute, and as soon as the flag or the epoch changes.
+ * Reports this node's time of day and low-disk flag to a partition, while the local member is a
+ * voter. A report is sent three times a minute, and as soon as the flag or the epoch changes.
  */
 final class VoterReporter {
   private static final long PERIOD_MICROS = JournalLimits.LEAD_MICROS / 3;
@@ -33,7 +34,10 @@ final class VoterReporter {
   /** A shorter interval for outages, after which stamps lag until most voters have reported. */
   private static final Duration WHILE_NOT_READY = Duration.ofMillis(100);
 
-  /** The timeout of a report, and the delay after an unknown outcome. Faster retries could displace the other voters' reports with duplicates. */
+  /**
+   * The timeout of a report, and the delay after an unknown outcome. Faster retries could displace
+   * the other voters' reports with duplicates.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ProcessContext here;

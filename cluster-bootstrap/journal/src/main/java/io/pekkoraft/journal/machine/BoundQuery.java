@@ -28,7 +28,10 @@ record BoundQuery(
   /** The writes of the last second are almost always still in memory. */
   private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
 
-  /** Returns whether the query may read the disk. Live queries that have caught up count as fast, so that they do not wait behind replays. */
+  /**
+   * Returns whether the query may read the disk. Live queries that have caught up count as fast, so
+   * that they do not wait behind replays.
+   */
   boolean isSlow() {
     if (query instanceof PageQuery.EventsOf ofId) {
       return cachedHead == null

@@ -16,7 +16,10 @@ final class EntityHead {
   /** The request count of the owner's latest {@code Open} or stored write. */
   long ownerCount;
 
-  /** The request count of the owner's latest {@code Open}, or 0 if state machine version 1 applied it. */
+  /**
+   * The request count of the owner's latest {@code Open}, or 0 if state machine version 1 applied
+   * it.
+   */
   long openCount;
 
   /** The generation of the migration lock at the latest {@code Open}. */
@@ -27,7 +30,10 @@ final class EntityHead {
 
   long writerCount;
 
-  /** For an id without events, the serial number of its latest {@code Open}. {@link EventTable} uses it to expire the head. */
+  /**
+   * For an id without events, the serial number of its latest {@code Open}. {@link EventTable} uses
+   * it to expire the head.
+   */
   long emptyOpen;
 
   /** Whether this head has changes that are not yet written to the store. */

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Stores the snapshots of entities. The table remembers the latest request for each id, so that a delayed duplicate of an earlier request from the same process cannot restore a deleted snapshot or delete a newer one.
+ * Stores the snapshots of entities. The table remembers the latest request for each id, so that a
+ * delayed duplicate of an earlier request from the same process cannot restore a deleted snapshot
+ * or delete a newer one.
  */
 final class EntitySnapshotTable {
   private final OrderedStore store;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Removes the keys of deleted events. Work that exceeds a command's budget is stored in a list of pending removals, which a timer processes later. The deletion itself takes effect at once, so that no recovery replays half a history. Queries that do not read the id's {@link EntityHead} must check the list.
+ * Removes the keys of deleted events. Work that exceeds a command's budget is stored in a list of
+ * pending removals, which a timer processes later. The deletion itself takes effect at once, so
+ * that no recovery replays half a history. Queries that do not read the id's {@link EntityHead}
+ * must check the list.
  */
 final class EventRemovals {
   /** The events with {@code after < sequenceNr <= upTo} are deleted, but still have their keys. */
@@ -79,7 +82,10 @@ final class EventRemovals {
     }
   }
 
-  /** Removes events in the range, oldest first, until the budget is spent. Returns the sequence number reached. */
+  /**
+   * Removes events in the range, oldest first, until the budget is spent. Returns the sequence
+   * number reached.
+   */
   long remove(String id, long after, long upTo, DeletionBudget budget) {
     byte[] ofId = StoreKeys.events(id);
     byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));

@@ -40,7 +40,8 @@ final class EventTable {
   }
 
   /**
-   * @param generation the generation of the migration lock, or -1 in state machine version 1, which does not store it
+   * @param generation the generation of the migration lock, or -1 in state machine version 1, which
+   *     does not store it
    */
   OperationResult open(long bootId, JournalOperation.Open open, long generation) {
     String id = open.persistenceId();
@@ -61,7 +62,9 @@ final class EventTable {
   }
 
   /**
-   * Assigns the next slot of a ring buffer to an id that is opened without events. The head that had the slot is removed, unless it has been used since. Clients can open arbitrary ids, and the ring bounds the number of empty heads at any request rate without needing a clock.
+   * Assigns the next slot of a ring buffer to an id that is opened without events. The head that
+   * had the slot is removed, unless it has been used since. Clients can open arbitrary ids, and the
+   * ring bounds the number of empty heads at any request rate without needing a clock.
    */
   private long takeRingSlot(String id) {
     long number = ++counters.emptyOpens;
@@ -150,7 +153,8 @@ final class EventTable {
   }
 
   /**
-   * @param isAtomic false in state machine version 1, where a deletion that exceeds the budget takes several commands
+   * @param isAtomic false in state machine version 1, where a deletion that exceeds the budget
+   *     takes several commands
    */
   OperationResult delete(
       JournalBatch batch,

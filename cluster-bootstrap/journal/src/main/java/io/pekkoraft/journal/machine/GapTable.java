@@ -9,14 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the partition's {@link OffsetGap}s permanently. The gap that a restore leaves is open, without an upper bound, until the partition's clock first advances.
+ * Stores the partition's {@link OffsetGap}s permanently. The gap that a restore leaves is open,
+ * without an upper bound, until the partition's clock first advances.
  */
 final class GapTable {
   private static final long OPEN = Long.MAX_VALUE;
 
   private final OrderedStore store;
 
-  /** The latest epoch seen in a command or a voter's report, or 0. Unused in state machine version 1. */
+  /**
+   * The latest epoch seen in a command or a voter's report, or 0. Unused in state machine version
+   * 1.
+   */
   private long epoch;
 
   private List<OffsetGap> gaps = List.of();

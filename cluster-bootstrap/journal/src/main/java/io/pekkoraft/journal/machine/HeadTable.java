@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link EntityHead}s in the store, with a write-back LRU cache. A changed head is written
- * when it leaves the cache or at a {@link #flush}, so a busy entity costs neither a read nor a
- * write of its head for each event. No result depends on what is cached.
+ * The {@link EntityHead}s in the store, with a write-back LRU cache. A changed head is written when
+ * it leaves the cache or at a {@link #flush}, so a busy entity costs neither a read nor a write of
+ * its head for each event. No result depends on what is cached.
  */
 final class HeadTable {
   private final OrderedStore store;

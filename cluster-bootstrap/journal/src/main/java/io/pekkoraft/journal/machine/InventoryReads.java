@@ -36,7 +36,8 @@ final class InventoryReads {
   }
 
   /**
-   * Lists ids by seeking from one id to the next. Keys sort by the id's length first, so the ids with a given prefix occupy a separate key range for each length.
+   * Lists ids by seeking from one id to the next. Keys sort by the id's length first, so the ids
+   * with a given prefix occupy a separate key range for each length.
    */
   byte[] ids(PageQuery.IdsIn query) {
     PageBuilder page = new PageBuilder(query.max(), 0);

@@ -15,10 +15,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies well-formed commands to the tables of a partition. State machine version 1 is the behaviour of release 0.3.0. It must not change, because old logs are replayed and old members run beside newer ones. This class contains all branches between versions 1 and 2.
+ * Applies well-formed commands to the tables of a partition. State machine version 1 is the
+ * behaviour of release 0.3.0. It must not change, because old logs are replayed and old members run
+ * beside newer ones. This class contains all branches between versions 1 and 2.
  */
 final class JournalChanges {
-  /** The minimum clock jump after a restore. One wrong clock cannot have pushed the lost stamps this far ahead. */
+  /**
+   * The minimum clock jump after a restore. One wrong clock cannot have pushed the lost stamps this
+   * far ahead.
+   */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 
   final JournalCounters counters = new JournalCounters();
@@ -137,7 +142,9 @@ final class JournalChanges {
   }
 
   /**
-   * Returns whether a full journal rejects the operation. Projection offsets are exempt, or handlers would receive the same events forever. Cluster Sharding's remembered entities are exempt too, or no entity could start and delete its data.
+   * Returns whether a full journal rejects the operation. Projection offsets are exempt, or
+   * handlers would receive the same events forever. Cluster Sharding's remembered entities are
+   * exempt too, or no entity could start and delete its data.
    */
   private static boolean needsRoom(JournalOperation operation) {
     String id = operation.persistenceId();

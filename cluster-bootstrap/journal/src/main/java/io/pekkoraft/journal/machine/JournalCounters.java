@@ -13,7 +13,10 @@ final class JournalCounters {
   /** The latest time to which a new epoch moves the clock. It leaves room for 2^51 more stamps. */
   private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
 
-  /** The partition's clock. Existing stamps are at or before this time, and future stamps are after it. */
+  /**
+   * The partition's clock. Existing stamps are at or before this time, and future stamps are after
+   * it.
+   */
   long micros;
 
   /** How many times an id without events was opened. */
@@ -34,7 +37,9 @@ final class JournalCounters {
   /**
    * Advances the clock to a sender's time of day.
    *
-   * <p>While the clock is ahead of the senders, it advances only by one microsecond per stamp. After a restore it would then reissue the lost stamps, and readers would skip the new events. So a new epoch starts at the sender's time plus the previous lead.
+   * <p>While the clock is ahead of the senders, it advances only by one microsecond per stamp.
+   * After a restore it would then reissue the lost stamps, and readers would skip the new events.
+   * So a new epoch starts at the sender's time plus the previous lead.
    */
   void advanceTo(long proposedMicros, long ofEpoch) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
@@ -47,7 +52,10 @@ final class JournalCounters {
     }
   }
 
-  /** Advances the clock to a sender's time plus the larger of the previous lead and {@code leastLead}. */
+  /**
+   * Advances the clock to a sender's time plus the larger of the previous lead and {@code
+   * leastLead}.
+   */
   void jump(long proposedMicros, long leastLead) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
     micros = Math.max(micros, Math.min(now + Math.max(leadMicros, leastLead), LATEST_EPOCH_MICROS));

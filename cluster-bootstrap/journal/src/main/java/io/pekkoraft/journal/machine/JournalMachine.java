@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * The state machine of the journal's group. Its commands are {@link JournalBatch}es, and its
  * queries are {@link PageQuery}s.
  *
- * <p>A command is validated completely before it changes the store, and a malformed command gets an error result. Later exceptions are not caught: a store failure is local to this member, so it must stop the member and never become a result.
+ * <p>A command is validated completely before it changes the store, and a malformed command gets an
+ * error result. Later exceptions are not caught: a store failure is local to this member, so it
+ * must stop the member and never become a result.
  */
 public final class JournalMachine
     implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {
@@ -43,7 +45,10 @@ public final class JournalMachine
    * @param scannedKeys the maximum number of keys that a query scans
    */
   record Bounds(int cachedHeads, int emptyHeads, int deletionUnits, int scannedKeys) {
-    /** All members must agree on {@code emptyHeads} and {@code deletionUnits}, so changing them needs a new state machine version. */
+    /**
+     * All members must agree on {@code emptyHeads} and {@code deletionUnits}, so changing them
+     * needs a new state machine version.
+     */
     static final Bounds DEFAULT = new Bounds(1 << 15, 1 << 20, 4096, 8192);
 
     Bounds dividedAmong(int partitions) {
@@ -163,7 +168,10 @@ public final class JournalMachine
     return OperationResult.encode(results);
   }
 
-  /** Fails if the log begins with a malformed command, which suggests that it belongs to an application's group of the same name. */
+  /**
+   * Fails if the log begins with a malformed command, which suggests that it belongs to an
+   * application's group of the same name.
+   */
   private void requireOwnLog(IllegalArgumentException malformed) {
     if (changes.counters.micros == 0) {
       throw new IllegalStateException(
@@ -223,7 +231,8 @@ public final class JournalMachine
   }
 
   /**
-   * Hashes the counters, to detect a member whose stamps diverge. Not all results contain the clock.
+   * Hashes the counters, to detect a member whose stamps diverge. Not all results contain the
+   * clock.
    */
   @Override
   public long hashOfState() {

@@ -22,7 +22,9 @@ final class MigrationReads {
   }
 
   /**
-   * Answers a migration query, or returns null for an ordinary query that is allowed. Snapshots can be loaded during an import, because the import compares them. An entity's recovery still fails at its next step.
+   * Answers a migration query, or returns null for an ordinary query that is allowed. Snapshots can
+   * be loaded during an import, because the import compares them. An entity's recovery still fails
+   * at its next step.
    */
   static byte @Nullable [] answer(StoreView store, Predicate<byte[]> isDeleted, PageQuery query) {
     if (query instanceof PageQuery.Scan scan) {

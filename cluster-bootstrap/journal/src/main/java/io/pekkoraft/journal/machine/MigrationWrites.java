@@ -44,7 +44,9 @@ final class MigrationWrites {
     return lock.generation();
   }
 
-  /** Returns the kind of gap needed if the operation imports items without their original offsets. */
+  /**
+   * Returns the kind of gap needed if the operation imports items without their original offsets.
+   */
   static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ImportEvents imported
         && imported.events().stream().allMatch(event -> event.stamp() == 0)) {
@@ -57,7 +59,8 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns whether a client may use ordinary operations. The importing client needs them to save snapshots.
+   * Returns whether a client may use ordinary operations. The importing client needs them to save
+   * snapshots.
    */
   boolean admits(long bootId) {
     return lock.mode() == Mode.OPEN || isImporting(bootId);
@@ -101,7 +104,10 @@ final class MigrationWrites {
     return OperationResult.DONE;
   }
 
-  /** Returns whether any entity has written or recovered. A recovered entity would keep its empty state after the import. */
+  /**
+   * Returns whether any entity has written or recovered. A recovered entity would keep its empty
+   * state after the import.
+   */
   private boolean wasUsed() {
     return counters.emptyOpens > 0
         || counters.blobs > 0

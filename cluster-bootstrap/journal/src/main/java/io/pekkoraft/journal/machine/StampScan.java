@@ -18,7 +18,8 @@ final class StampScan {
   }
 
   /**
-   * The maximum page size. It is small because each item costs a store lookup, which can delay writes.
+   * The maximum page size. It is small because each item costs a store lookup, which can delay
+   * writes.
    */
   private static final int ITEMS = 256;
 
@@ -31,7 +32,8 @@ final class StampScan {
   private long reached;
 
   /**
-   * Creates the scan for one page. It visits at most {@code maxKeys} keys, even if few of them match, and also stops after about that many tombstones.
+   * Creates the scan for one page. It visits at most {@code maxKeys} keys, even if few of them
+   * match, and also stops after about that many tombstones.
    */
   StampScan(StoreView store, long lastStamp, int maxKeys) {
     this.store = store;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable states, with indexes of their latest changes by entity type and by tag. They are
- * fenced by revision alone, because reading a state must not lock out its writer. A deleted state leaves a tombstone, so that its revisions continue and queries see the deletion.
+ * fenced by revision alone, because reading a state must not lock out its writer. A deleted state
+ * leaves a tombstone, so that its revisions continue and queries see the deletion.
  */
 final class StateTable {
   /** A stored value begins with the boot id and the count of the request that wrote it. */

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * The parts of snapshots, and the uploads that are not complete yet. The parts of one upload form a
- * blob with a new number, so a delayed duplicate of a part can never change a stored snapshot. An upload
- * that makes no progress for ten minutes of the journal's clock is removed.
+ * blob with a new number, so a delayed duplicate of a part can never change a stored snapshot. An
+ * upload that makes no progress for ten minutes of the journal's clock is removed.
  */
 final class UploadTable {
   static final long EXPIRY_MICROS = TimeUnit.MINUTES.toMicros(10);

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The voters' recent reports of their clocks and disks. The state machine uses these reports instead of the local clock and disk, so that all members compute the same results.
+ * The voters' recent reports of their clocks and disks. The state machine uses these reports
+ * instead of the local clock and disk, so that all members compute the same results.
  *
- * <p>With n voters, the last 3n reports are kept, regardless of their senders. So the reports of a voter that is down are soon displaced by those of the others.
+ * <p>With n voters, the last 3n reports are kept, regardless of their senders. So the reports of a
+ * voter that is down are soon displaced by those of the others.
  */
 final class VoterReports {
   private static final int ROUNDS = 3;
@@ -75,7 +77,9 @@ final class VoterReports {
   }
 
   /**
-   * Like {@link #timeOf}, but uses the later time if only two voters have reported. An offset gap that ends too early would let readers skip new events, which is worse than a clock that is ahead.
+   * Like {@link #timeOf}, but uses the later time if only two voters have reported. An offset gap
+   * that ends too early would let readers skip new events, which is worse than a clock that is
+   * ahead.
    */
   long timeForGap(JournalBatch batch) {
     return applyTo(batch) ? Math.min(batch.micros(), latestForGapMicros) : batch.micros();
@@ -91,7 +95,10 @@ final class VoterReports {
     return isFull && applyTo(batch);
   }
 
-  /** Reports apply only in their own epoch. After a restore they are stale, and may describe other machines. */
+  /**
+   * Reports apply only in their own epoch. After a restore they are stale, and may describe other
+   * machines.
+   */
   private boolean applyTo(JournalBatch batch) {
     return batch.epoch() == 0 || batch.epoch() == epoch;
   }

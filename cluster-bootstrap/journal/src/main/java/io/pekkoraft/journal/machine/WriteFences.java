@@ -10,16 +10,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A write has to follow the highest sequence number, so a history never forks.
- *   <li>An {@code Open}, which an entity sends when it recovers, makes the sending process the owner. Only the owner's later writes are stored. So an earlier write is either replayed by the recovery or never stored.
- *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state machine version 2 on, only the owner changes snapshots.
+ *   <li>An {@code Open}, which an entity sends when it recovers, makes the sending process the
+ *       owner. Only the owner's later writes are stored. So an earlier write is either replayed by
+ *       the recovery or never stored.
+ *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state
+ *       machine version 2 on, only the owner changes snapshots.
  *   <li>After a restore, a process that kept running has to show that its entity is up to date.
- *   <li>A duplicate of the latest write succeeds without being stored again. The boot id and request count identify it, so there are no sessions that could expire.
+ *   <li>A duplicate of the latest write succeeds without being stored again. The boot id and
+ *       request count identify it, so there are no sessions that could expire.
  * </ol>
  */
 final class WriteFences {
   private WriteFences() {}
 
-  /** Returns false for a stale {@code Open}, which a later request of the same process has overtaken. */
+  /**
+   * Returns false for a stale {@code Open}, which a later request of the same process has
+   * overtaken.
+   */
   static boolean takesOwnership(EntityHead head, long bootId, long count) {
     return head.owner != bootId || count > head.ownerCount;
   }
@@ -54,7 +61,9 @@ final class WriteFences {
   }
 
   /**
-   * Returns whether the sender of a snapshot change was replaced by a newer instance of the entity. An {@code Open} from before an export is ignored: the events may now be in another journal, and then the id is never opened here again.
+   * Returns whether the sender of a snapshot change was replaced by a newer instance of the entity.
+   * An {@code Open} from before an export is ignored: the events may now be in another journal, and
+   * then the id is never opened here again.
    */
   static boolean isDeposed(EntityHead head, JournalBatch batch, long count, long generation) {
     return head.owner != 0
@@ -69,7 +78,8 @@ final class WriteFences {
   }
 
   /**
-   * Returns whether the sender's entity may have state that a restore has lost. This is true after an epoch change, until the process opens or successfully writes the id again.
+   * Returns whether the sender's entity may have state that a restore has lost. This is true after
+   * an epoch change, until the process opens or successfully writes the id again.
    */
   static boolean mayBeOutdated(EntityHead head, JournalBatch batch) {
     long changed = batch.epochCount();

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 
 /**
  * Compares two sequences of any length and order. Each item's hash is added to one of a fixed
- * number of buckets. If a bucket differs, both sequences are read again to find the differing items.
+ * number of buckets. If a bucket differs, both sequences are read again to find the differing
+ * items.
  */
 final class Comparison {
   private static final int BUCKETS = 1 << 16;

@@ -27,7 +27,10 @@ final class EventTimes {
     this.query = plan.query() != null ? plan.query() : queryBesideJournal(plan);
   }
 
-  /** Derives the read journal's id by replacing {@code .journal} with {@code .query}, as R2DBC names it. */
+  /**
+   * Derives the read journal's id by replacing {@code .journal} with {@code .query}, as R2DBC names
+   * it.
+   */
   private static @Nullable String queryBesideJournal(MigrationPlan plan) {
     String id = plan.journal().replaceFirst("\\.journal$", ".query");
     Config all = plan.system().settings().config();

@@ -11,7 +11,11 @@ import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import java.time.Duration;
 import java.util.List;
 
-/** Copies the data of other plug-ins into an unused journal, which stays locked until the copy is complete. Every write is idempotent, so a repeated run starts from the beginning and needs no checkpoint. */
+/**
+ * Copies the data of other plug-ins into an unused journal, which stays locked until the copy is
+ * complete. Every write is idempotent, so a repeated run starts from the beginning and needs no
+ * checkpoint.
+ */
 final class Import {
   private static final Duration VERSION_WAIT = Duration.ofSeconds(10);
 
@@ -63,7 +67,9 @@ final class Import {
     missing.forEach(id -> run.note("The source has nothing for the listed id '" + id + "'."));
   }
 
-  /** Waits for state machine version 2, because version 1 does not record that offsets have changed. */
+  /**
+   * Waits for state machine version 2, because version 1 does not record that offsets have changed.
+   */
   private void awaitVersion2() {
     for (JournalClient partition : run.clients.all()) {
       var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);
@@ -110,7 +116,10 @@ final class Import {
     }
   }
 
-  /** Unlocks the journal if nothing was copied. A new run is used, because its new boot id fences this run's delayed writes. */
+  /**
+   * Unlocks the journal if nothing was copied. A new run is used, because its new boot id fences
+   * this run's delayed writes.
+   */
   private void leaveNoEmptyLock(Throwable failure) {
     try (MigrationRun next = new MigrationRun(plan.system())) {
       next.unlockIfEmpty(run.lock().generation());

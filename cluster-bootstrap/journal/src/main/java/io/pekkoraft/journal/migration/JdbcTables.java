@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import slick.jdbc.hikaricp.HikariCPJdbcDataSource;
 
 /**
- * Runs SQL with the connections and the table and column names from the configuration of a pekko-persistence-jdbc plug-in. In a statement, the placeholders {@code <table>} and {@code <table.column>} are keys of that configuration, and {@code <.column>} refers to the plug-in's main table.
+ * Runs SQL with the connections and the table and column names from the configuration of a
+ * pekko-persistence-jdbc plug-in. In a statement, the placeholders {@code <table>} and {@code
+ * <table.column>} are keys of that configuration, and {@code <.column>} refers to the plug-in's
+ * main table.
  */
 final class JdbcTables implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("<(\\w*)(?:\\.(\\w+))?>");
@@ -59,9 +62,15 @@ final class JdbcTables implements AutoCloseable {
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
   }
 
-  /** A separate class that is loaded only if HikariCP is in use, because an application may exclude that library. */
+  /**
+   * A separate class that is loaded only if HikariCP is in use, because an application may exclude
+   * that library.
+   */
   private static final class Hikari {
-    /** Fails fast. The plug-in's own pool would retry silently for minutes, and then report only a timeout. */
+    /**
+     * Fails fast. The plug-in's own pool would retry silently for minutes, and then report only a
+     * timeout.
+     */
     static void connectOnce(String pluginId, HikariConfig pool) {
       HikariConfig once = new HikariConfig();
       pool.copyStateTo(once);
@@ -127,7 +136,8 @@ final class JdbcTables implements AutoCloseable {
   }
 
   /**
-   * Inserts a row into the main table for each item that has none yet. The caller has checked that the existing rows match the first items.
+   * Inserts a row into the main table for each item that has none yet. The caller has checked that
+   * the existing rows match the first items.
    */
   void insertRest(Items items, ItemWriter writer) {
     Items rest = items.range(rows(), Long.MAX_VALUE);

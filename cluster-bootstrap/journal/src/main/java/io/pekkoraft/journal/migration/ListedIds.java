@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The persistence ids that an operator has listed for an import.
  *
- * <p>Blanks or quotes around an id in a file usually come from a tool, but they can also be part of the id, and a wrong guess would omit an entity. So the possible spellings of each line are looked up in the source. The first one that exists and is not taken by another line is used.
+ * <p>Blanks or quotes around an id in a file usually come from a tool, but they can also be part of
+ * the id, and a wrong guess would omit an entity. So the possible spellings of each line are looked
+ * up in the source. The first one that exists and is not taken by another line is used.
  */
 public final class ListedIds {
   private static final Pattern MARGINS = Pattern.compile("^[\\h\\uFEFF]+|\\h+$");
@@ -96,7 +98,9 @@ public final class ListedIds {
     return found == null ? entries : found;
   }
 
-  /** Looks up all entries in the source, and returns the missing ones in their original spelling. */
+  /**
+   * Looks up all entries in the source, and returns the missing ones in their original spelling.
+   */
   List<String> lookUp(Predicate<String> isInSource) {
     Set<String> taken = found;
     if (taken != null) {

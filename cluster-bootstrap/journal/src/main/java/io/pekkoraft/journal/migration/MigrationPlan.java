@@ -6,9 +6,7 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The options of a {@link io.pekkoraft.journal.JournalMigration}, whose methods document them.
- */
+/** The options of a {@link io.pekkoraft.journal.JournalMigration}, whose methods document them. */
 public record MigrationPlan(
     ActorSystem<?> system,
     String journal,

@@ -67,7 +67,10 @@ public final class MigrationRun implements AutoCloseable {
     }
   }
 
-  /** Returns whether the journal is empty. If so, takes over the import lock to fence delayed writes, and checks again. */
+  /**
+   * Returns whether the journal is empty. If so, takes over the import lock to fence delayed
+   * writes, and checks again.
+   */
   private boolean hasImportedNothing() {
     if (!raft.isEmpty()) {
       return false;

@@ -15,14 +15,18 @@ interface OtherStore extends Items {
   }
 
   /**
-   * Returns the highest sequence number of an id's events or snapshots, or the revision of its state. Empty if the store has no data for the id.
+   * Returns the highest sequence number of an id's events or snapshots, or the revision of its
+   * state. Empty if the store has no data for the id.
    */
   OptionalLong highest(String id);
 
   /** Stores the items, skipping those that an earlier, interrupted call has stored. */
   void write(Items items);
 
-  /** Normalizes an item for comparison, by removing the fields that cannot be read back from this store. */
+  /**
+   * Normalizes an item for comparison, by removing the fields that cannot be read back from this
+   * store.
+   */
   default Item comparable(Item item) {
     return item;
   }

@@ -28,13 +28,17 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the plug-ins that a migration copies from or to. pekko-persistence-jdbc is accessed with SQL, and all other plug-ins through Pekko's interfaces.
+ * Opens the plug-ins that a migration copies from or to. pekko-persistence-jdbc is accessed with
+ * SQL, and all other plug-ins through Pekko's interfaces.
  */
 final class OtherStores implements AutoCloseable {
   private static final String JDBC = "org.apache.pekko.persistence.jdbc.";
   private static final String BINDINGS = "event-adapter-bindings";
 
-  /** Version 1.1.0 is the minimum, because it moved to Slick 3.5, which has a different database type. */
+  /**
+   * Version 1.1.0 is the minimum, because it moved to Slick 3.5, which has a different database
+   * type.
+   */
   private static final Library JDBC_PLUGIN =
       new Library(
           "pekko-persistence-jdbc",

@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Treats the {@link MigrationLock}s of all partitions as a single lock. The locks are changed in partition order, so after an interruption the first partition has the latest state.
+ * Treats the {@link MigrationLock}s of all partitions as a single lock. The locks are changed in
+ * partition order, so after an interruption the first partition has the latest state.
  */
 final class PartitionLocks {
   private static final String ACTION = "change the journal's lock";
@@ -24,7 +25,9 @@ final class PartitionLocks {
     this.partitions = partitions;
   }
 
-  /** Reads the locks. If a finished import has unlocked only some partitions, this unlocks the rest. */
+  /**
+   * Reads the locks. If a finished import has unlocked only some partitions, this unlocks the rest.
+   */
   MigrationLock read() {
     locks.clear();
     for (JournalClient partition : partitions) {

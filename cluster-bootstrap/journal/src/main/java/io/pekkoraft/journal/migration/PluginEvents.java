@@ -115,7 +115,10 @@ final class PluginEvents implements OtherStore {
         : event.withPayload(new Tagged(event.payload(), new TreeSet<>(tags)));
   }
 
-  /** Raises an id's highest sequence number by writing and deleting a dummy event. Plug-ins offer no other way. */
+  /**
+   * Raises an id's highest sequence number by writing and deleting a dummy event. Plug-ins offer no
+   * other way.
+   */
   private void raise(Item.Highest highest) {
     String id = highest.id();
     long number = highest.sequenceNr();

@@ -57,7 +57,8 @@ final class PluginReplay {
   }
 
   /**
-   * Delivers all events. Each page covers a range of sequence numbers. Paging by event count could end too early, because a plug-in may count deleted events and return an empty page.
+   * Delivers all events. Each page covers a range of sequence numbers. Paging by event count could
+   * end too early, because a plug-in may count deleted events and return an empty page.
    *
    * @return the highest sequence number if no delivered event has it, or else 0
    */

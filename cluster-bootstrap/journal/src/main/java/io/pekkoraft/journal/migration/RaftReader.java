@@ -41,7 +41,10 @@ final class RaftReader {
     this.clients = clients;
   }
 
-  /** Delivers the events id by id, followed by an {@link Item.Highest} for each id whose last event is deleted. */
+  /**
+   * Delivers the events id by id, followed by an {@link Item.Highest} for each id whose last event
+   * is deleted.
+   */
   void events(Consumer<Item> receiver) {
     scan(
             Table.EVENTS,
@@ -171,7 +174,10 @@ final class RaftReader {
                     }));
   }
 
-  /** Concatenates the partitions' iterators. {@code Stream.flatMap} would buffer a whole partition in the heap. */
+  /**
+   * Concatenates the partitions' iterators. {@code Stream.flatMap} would buffer a whole partition
+   * in the heap.
+   */
   private <T> Iterator<T> inEachPartition(Function<JournalClient, Iterator<T>> read) {
     Iterator<JournalClient> partitions = clients.all().iterator();
     return new Iterator<>() {

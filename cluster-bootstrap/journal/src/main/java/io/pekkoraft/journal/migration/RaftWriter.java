@@ -59,7 +59,9 @@ final class RaftWriter {
     }
   }
 
-  /** Adds an event to the batch. An oversized event is sent alone, so that the error identifies it. */
+  /**
+   * Adds an event to the batch. An oversized event is sent alone, so that the error identifies it.
+   */
   private void gather(StampedEvent event) {
     long bytes =
         event.event().sizeBound() + new MigrationOperation.ImportEvents(List.of(event)).keyBytes();

@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Decides whether an import may skip an item that the source cannot deserialize. Skipping requires that the operator has allowed it, and that a recovery from the newest snapshot does not need the item.
+ * Decides whether an import may skip an item that the source cannot deserialize. Skipping requires
+ * that the operator has allowed it, and that a recovery from the newest snapshot does not need the
+ * item.
  *
  * @param isImport false for an export, which must be able to read back everything that it wrote
  * @param newestSnapshot returns the sequence number of an id's newest snapshot in the source
@@ -51,7 +53,10 @@ record UnreadableItems(
     }
   }
 
-  /** Handles a failure to load the snapshots below a sequence number. Throws unless they may be skipped. */
+  /**
+   * Handles a failure to load the snapshots below a sequence number. Throws unless they may be
+   * skipped.
+   */
   void olderSnapshots(String id, long below, Throwable cause) {
     requireAllowed("could not read the snapshot of '%s' below %d: %s".formatted(id, below, cause));
     notes.accept(

@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Answers one request for stored data. It does not take ownership of ids, so running entities can keep writing. */
+/**
+ * Answers one request for stored data. It does not take ownership of ids, so running entities can
+ * keep writing.
+ */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;
 

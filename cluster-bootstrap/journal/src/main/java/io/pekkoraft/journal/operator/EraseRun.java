@@ -30,7 +30,9 @@ import org.slf4j.LoggerFactory;
  * Erases some ids. It keeps no state, so an erasure that has not finished is simply repeated.
  *
  * <ol>
- *   <li>Each id is opened with a fresh boot id, which fences a running entity, and its data is deleted. The highest sequence number remains, so that a delayed write cannot restart the history.
+ *   <li>Each id is opened with a fresh boot id, which fences a running entity, and its data is
+ *       deleted. The highest sequence number remains, so that a delayed write cannot restart the
+ *       history.
  *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
  *   <li>No member needs the older log entries now, so each node drops them and rewrites its log.
  *   <li>A final check verifies that no partition has moved and no id was written meanwhile.
@@ -41,7 +43,9 @@ final class EraseRun {
   private static final int MAX_IDS = 1000;
   private static final int PARALLELISM = 32;
 
-  /** The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion. */
+  /**
+   * The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion.
+   */
   private record Traces(
       boolean hadEvents, boolean hadSnapshots, boolean hasRevision, boolean hasData) {}
 
@@ -151,7 +155,8 @@ final class EraseRun {
   }
 
   /**
-   * Deletes the events first, because replaying them without their snapshot could give a wrong state.
+   * Deletes the events first, because replaying them without their snapshot could give a wrong
+   * state.
    */
   private static CompletionStage<Void> deleteAsOwner(JournalClient client, String id) {
     return client
@@ -212,7 +217,10 @@ final class EraseRun {
     }
     return scope
         .endpoint()
-        .ask(report.text("address"), job.request().with("groups", groups), scope.limit().leftWithMargin())
+        .ask(
+            report.text("address"),
+            job.request().with("groups", groups),
+            scope.limit().leftWithMargin())
         .handle(
             (answer, failure) -> {
               if (failure != null) {

@@ -38,7 +38,10 @@ final class LocalReport {
   private final JournalGroup journal;
   private final ActorSystem<?> system;
 
-  /** The latest search for backups. Requests share it, so that a hanging network mount blocks only one thread. */
+  /**
+   * The latest search for backups. Requests share it, so that a hanging network mount blocks only
+   * one thread.
+   */
   private CompletableFuture<Optional<Instant>> backupSearch = completedFuture(Optional.empty());
 
   LocalReport(JournalGroup journal) {
@@ -80,7 +83,10 @@ final class LocalReport {
         .with("roomBytes", Math.max(0, space.freeBytes() - space.neededBytes()));
   }
 
-  /** Identifies the journal, because a connected process may belong to another application with its own journal. */
+  /**
+   * Identifies the journal, because a connected process may belong to another application with its
+   * own journal.
+   */
   static String identityOf(JournalGroup journal) {
     return journal.here().configuration().cluster() + "|" + journal.partitions().get(0).name();
   }
@@ -99,7 +105,10 @@ final class LocalReport {
         .with("bytes", journal.partition(group).map(JournalPartition::storeBytes).orElse(0L));
   }
 
-  /** Returns the addresses of all known nodes. Client-only nodes are found through connections and Pekko Cluster. */
+  /**
+   * Returns the addresses of all known nodes. Client-only nodes are found through connections and
+   * Pekko Cluster.
+   */
   private Set<String> peers() {
     Set<String> peers = new TreeSet<>(journal.here().book().addresses().values());
     peers.addAll(Transport.of(system).connected());

@@ -31,7 +31,10 @@ import org.apache.pekko.Done;
 
 /** Physically removes the deleted data of the given partitions from this node's files. */
 final class NodePurge {
-  /** Gives followers time to receive an entry before it is dropped, and the write-ahead log time to delete it afterwards. */
+  /**
+   * Gives followers time to receive an entry before it is dropped, and the write-ahead log time to
+   * delete it afterwards.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final RequestScope scope;
@@ -57,7 +60,10 @@ final class NodePurge {
             scope.mayBlock());
   }
 
-  /** Reports copies that were set aside for the operator. They are not deleted, since they may hold the only copy of other data. */
+  /**
+   * Reports copies that were set aside for the operator. They are not deleted, since they may hold
+   * the only copy of other data.
+   */
   private void noteCopies(JournalPartition partition) {
     DataDirectory data = Objects.requireNonNull(scope.journal().localGroups().data());
     try {
@@ -108,7 +114,10 @@ final class NodePurge {
             });
   }
 
-  /** Returns the highest sequence number of each of the partition's logs, including any that a former member left. */
+  /**
+   * Returns the highest sequence number of each of the partition's logs, including any that a
+   * former member left.
+   */
   private static Map<String, Long> highestWritten(WalStore wal, JournalPartition partition) {
     Map<String, Long> marks = new TreeMap<>();
     wal.forEachId(
@@ -121,7 +130,10 @@ final class NodePurge {
     return marks;
   }
 
-  /** Compacts the member's log repeatedly, until the write-ahead log has deleted all records up to the marks. */
+  /**
+   * Compacts the member's log repeatedly, until the write-ahead log has deleted all records up to
+   * the marks.
+   */
   private CompletionStage<Done> drop(
       WalStore wal, JournalPartition partition, Map<String, Long> marks) {
     limit.check();
@@ -156,7 +168,10 @@ final class NodePurge {
             scope.mayBlock());
   }
 
-  /** Returns whether a log holds at most a tombstone, as it does after its partition has moved away. Blocks. */
+  /**
+   * Returns whether a log holds at most a tombstone, as it does after its partition has moved away.
+   * Blocks.
+   */
   private static boolean isErased(WalStore wal, String id) {
     List<EventRecord> first = new ArrayList<>();
     try {

@@ -17,7 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** Collects a {@link LocalReport} from every reachable node. Each report lists further nodes to ask. */
+/**
+ * Collects a {@link LocalReport} from every reachable node. Each report lists further nodes to ask.
+ */
 final class NodeSurvey {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
@@ -102,7 +104,10 @@ final class NodeSurvey {
         .toList();
   }
 
-  /** Returns the nodes that host any of the journal's groups. Each may have stored any partition in the past. */
+  /**
+   * Returns the nodes that host any of the journal's groups. Each may have stored any partition in
+   * the past.
+   */
   Set<String> allHolders() {
     Set<String> all = new TreeSet<>();
     groups().forEach(group -> all.addAll(holders(group)));

@@ -32,7 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends admin requests to other processes, and serves the requests that they send. Thread-safe.
  *
- * <p>Messages can be lost or duplicated, and a purge can take hours. So the sender resends a request until it is answered. The receiver executes the request once, and answers each duplicate with the result or with {@code WORKING}.
+ * <p>Messages can be lost or duplicated, and a purge can take hours. So the sender resends a
+ * request until it is answered. The receiver executes the request once, and answers each duplicate
+ * with the result or with {@code WORKING}.
  */
 public final class OperatorEndpoint implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorEndpoint.class);

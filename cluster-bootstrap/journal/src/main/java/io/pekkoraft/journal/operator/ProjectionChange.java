@@ -25,9 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses, resumes, skips or resets a projection. Each operation writes a new revision of the stored offset, which fences any instance that is still running with the old revision.
+ * Pauses, resumes, skips or resets a projection. Each operation writes a new revision of the stored
+ * offset, which fences any instance that is still running with the old revision.
  *
- * <p>The node that runs the projection stops it for the change, so that the change takes effect at once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is sent to every node that runs the projection, and succeeds only when the handler has stopped on all reachable nodes.
+ * <p>The node that runs the projection stops it for the change, so that the change takes effect at
+ * once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is
+ * sent to every node that runs the projection, and succeeds only when the handler has stopped on
+ * all reachable nodes.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
@@ -106,7 +110,10 @@ final class ProjectionChange {
         });
   }
 
-  /** Waits on all nodes, because a handler may still be running where the projection's actor has stopped. */
+  /**
+   * Waits on all nodes, because a handler may still be running where the projection's actor has
+   * stopped.
+   */
   private CompletionStage<FieldTree> awaitHandlers(NodeSurvey survey, Set<String> hosts) {
     Set<String> nodes = new TreeSet<>(hosts);
     survey.reports().forEach(report -> nodes.add(report.text("address")));
@@ -227,7 +234,10 @@ final class ProjectionChange {
                     : afterAllParts(offset, page.items().get(0).stamp()));
   }
 
-  /** Returns the offset after the whole stored event. If an adapter splits an event, only the last part has that offset. */
+  /**
+   * Returns the offset after the whole stored event. If an adapter splits an event, only the last
+   * part has that offset.
+   */
   private static Object afterAllParts(Object offset, long stamp) {
     boolean isOfEvent =
         offset instanceof TimestampOffset time

@@ -36,7 +36,9 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
     return Completions.of(system()).executor();
   }
 
-  /** Wraps a step that precedes all changes, so that its failure reports that nothing was changed. */
+  /**
+   * Wraps a step that precedes all changes, so that its failure reports that nothing was changed.
+   */
   static <T> CompletionStage<T> beforeChange(CompletionStage<T> step) {
     return step.exceptionallyCompose(
         failure ->
@@ -56,7 +58,10 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
                 }));
   }
 
-  /** Collects a stream. The result completes on the system's dispatcher, so that callbacks do not run on the JVM's common pool. */
+  /**
+   * Collects a stream. The result completes on the system's dispatcher, so that callbacks do not
+   * run on the JVM's common pool.
+   */
   <T> CompletionStage<List<T>> run(Source<T, ?> source) {
     return source
         .map(

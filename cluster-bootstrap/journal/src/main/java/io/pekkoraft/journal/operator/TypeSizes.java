@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Adds up the stored items by entity type. It reads one page at a time, to limit the load on the members. */
+/**
+ * Adds up the stored items by entity type. It reads one page at a time, to limit the load on the
+ * members.
+ */
 final class TypeSizes {
   private static final int MAX_TYPES = 1000;
 
@@ -65,8 +68,7 @@ final class TypeSizes {
       String type = Stamps.entityTypeOf(size.persistenceId());
       Sum sum =
           sums.computeIfAbsent(
-              sums.size() < MAX_TYPES || sums.containsKey(type) ? type : OTHER,
-              first -> new Sum());
+              sums.size() < MAX_TYPES || sums.containsKey(type) ? type : OTHER, first -> new Sum());
       sum.items.merge(table, size.items(), Long::sum);
       sum.bytes += size.bytes();
     }

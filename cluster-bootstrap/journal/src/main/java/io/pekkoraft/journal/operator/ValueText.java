@@ -58,7 +58,10 @@ final class ValueText {
                             .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
   }
 
-  /** Renders JSON with the serializer's own mapper, even for CBOR. Reflection avoids a dependency on Jackson. */
+  /**
+   * Renders JSON with the serializer's own mapper, even for CBOR. Reflection avoids a dependency on
+   * Jackson.
+   */
   private static Optional<String> json(Serializer serializer, Object object) {
     if (!serializer.getClass().getName().startsWith(JACKSON)) {
       return Optional.empty();

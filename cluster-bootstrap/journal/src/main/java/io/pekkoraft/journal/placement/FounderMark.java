@@ -4,9 +4,13 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * An empty marker file that allows a node to form the journal's partitions. It is created when the node starts without journal data, and removed once the placement table lists all partitions.
+ * An empty marker file that allows a node to form the journal's partitions. It is created when the
+ * node starts without journal data, and removed once the placement table lists all partitions.
  *
- * <p>A node forms a partition only if it has the marker, is a founder of the placement group, and finds the partition missing in the table. So a lost disk or a lost table cannot re-create empty partitions, and they need no separate permission to form. A founder that has lost its disk still takes part, because the other founders wait for it.
+ * <p>A node forms a partition only if it has the marker, is a founder of the placement group, and
+ * finds the partition missing in the table. So a lost disk or a lost table cannot re-create empty
+ * partitions, and they need no separate permission to form. A founder that has lost its disk still
+ * takes part, because the other founders wait for it.
  */
 public final class FounderMark {
   private final Storage directory;

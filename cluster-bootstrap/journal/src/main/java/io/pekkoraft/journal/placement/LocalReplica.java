@@ -5,7 +5,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** This process's replica of one partition, which the placement creates and deletes. Methods may block. */
+/**
+ * This process's replica of one partition, which the placement creates and deletes. Methods may
+ * block.
+ */
 public interface LocalReplica {
   /** The name of the partition's group. */
   String name();

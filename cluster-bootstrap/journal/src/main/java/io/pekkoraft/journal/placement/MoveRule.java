@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The placement decisions of a partition's leader, as pure functions of its status and the table. There is no other state, so a new leader can continue a move.
+ * The placement decisions of a partition's leader, as pure functions of its status and the table.
+ * There is no other state, so a new leader can continue a move.
  */
 final class MoveRule {
   private MoveRule() {}
@@ -35,7 +36,10 @@ final class MoveRule {
                 .orElse(null));
   }
 
-  /** Returns the nodes with a replica, including any that rejoined with an empty disk and cannot vote yet. */
+  /**
+   * Returns the nodes with a replica, including any that rejoined with an empty disk and cannot
+   * vote yet.
+   */
   private static List<NodeId> holders(Configuration members) {
     return members.members().stream()
         .filter(member -> !member.onlyLearns())
@@ -78,7 +82,10 @@ final class MoveRule {
         : present;
   }
 
-  /** Returns whether a replica can be dropped safely. The planner knows only which nodes are up, not which replicas work. */
+  /**
+   * Returns whether a replica can be dropped safely. The planner knows only which nodes are up, not
+   * which replicas work.
+   */
   private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
     Configuration members = leader.configuration();
     boolean votes = members.isVoter(id) && progressOf(leader, id).isPresent();

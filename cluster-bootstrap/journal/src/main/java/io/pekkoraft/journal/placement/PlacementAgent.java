@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the placement on one node, in rounds that never overlap. A round reads the table, lets each {@link ReplicaKeeper} act on it, and writes back this node's updates.
+ * Runs the placement on one node, in rounds that never overlap. A round reads the table, lets each
+ * {@link ReplicaKeeper} act on it, and writes back this node's updates.
  */
 public final class PlacementAgent {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementAgent.class);
@@ -30,7 +31,9 @@ public final class PlacementAgent {
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** If the table cannot be read for this long after startup, its group probably has no majority. */
+  /**
+   * If the table cannot be read for this long after startup, its group probably has no majority.
+   */
   private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessContext here;
@@ -76,7 +79,9 @@ public final class PlacementAgent {
             .toList();
   }
 
-  /** Runs rounds until the actor system terminates, or the journal is recovered without this node. */
+  /**
+   * Runs rounds until the actor system terminates, or the journal is recovered without this node.
+   */
   public void start() {
     scheduler.schedule(BUSY_PAUSE, this::round);
   }
@@ -203,7 +208,8 @@ public final class PlacementAgent {
   /**
    * Returns the worst health among the replicas that this node should have.
    *
-   * @param hasKeptDisk whether the data directory can be trusted to list those replicas if the table is unavailable
+   * @param hasKeptDisk whether the data directory can be trusted to list those replicas if the
+   *     table is unavailable
    */
   public CompletionStage<RaftHealth> health(boolean hasKeptDisk) {
     if (!configurationError.isEmpty()) {

@@ -10,9 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The state machine that holds the {@link PlacementTable}. Its only command is a compare-and-set of the whole table. The placement rules run outside the state machine, so members of different releases cannot diverge.
+ * The state machine that holds the {@link PlacementTable}. Its only command is a compare-and-set of
+ * the whole table. The placement rules run outside the state machine, so members of different
+ * releases cannot diverge.
  *
- * <p>The state machine version has no effect on this class, but caps the version of the partitions. Every storage node is a member of this group, so the target of any move supports that version.
+ * <p>The state machine version has no effect on this class, but caps the version of the partitions.
+ * Every storage node is a member of this group, so the target of any move supports that version.
  */
 public final class PlacementMachine implements SystemMachine {
   private byte[] table = TableFormat.encode(PlacementTable.EMPTY);

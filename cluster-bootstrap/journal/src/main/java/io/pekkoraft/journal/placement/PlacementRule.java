@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 /**
  * Chooses the next move, as a pure function of the table and of the nodes that are up.
  *
- * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most, so the sequence of moves terminates. The cost does not depend on which nodes are up, so a node failure causes no move.
+ * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most, so the
+ * sequence of moves terminates. The cost does not depend on which nodes are up, so a node failure
+ * causes no move.
  */
 public final class PlacementRule {
 

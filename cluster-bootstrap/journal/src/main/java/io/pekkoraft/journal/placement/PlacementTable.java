@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage nodes, the last reported location of each partition, and the current move. The table is not authoritative: each partition's own log determines its members. Immutable.
+ * The storage nodes, the last reported location of each partition, and the current move. The table
+ * is not authoritative: each partition's own log determines its members. Immutable.
  *
  * @param partitions by the name of the group; a partition is missing until its leader has reported
  * @param progress null until the target of the move has joined the partition
@@ -31,7 +32,10 @@ public record PlacementTable(
     }
   }
 
-  /** A partition's replicas, as its leader reported them. The target of an unfinished move is not included. */
+  /**
+   * A partition's replicas, as its leader reported them. The target of an unfinished move is not
+   * included.
+   */
   public record Replicas(long epoch, List<NodeId> holders) {}
 
   /** The log entries and snapshot bytes that the target of the move still has to fetch. */
@@ -42,7 +46,10 @@ public record PlacementTable(
     partitions = Collections.unmodifiableMap(new TreeMap<>(partitions));
   }
 
-  /** Returns the highest replica count that any node has configured, so that replicas are dropped only when all nodes agree. */
+  /**
+   * Returns the highest replica count that any node has configured, so that replicas are dropped
+   * only when all nodes agree.
+   */
   public int wantedReplicas() {
     return nodes.values().stream()
         .filter(node -> !node.isRetired())
@@ -71,7 +78,10 @@ public record PlacementTable(
     return node != null && node.isRetired();
   }
 
-  /** Returns the partition's current move, or a move with null source and target if it is not moving. */
+  /**
+   * Returns the partition's current move, or a move with null source and target if it is not
+   * moving.
+   */
   Move moveOf(String partition) {
     return move != null && move.partition().equals(partition)
         ? move

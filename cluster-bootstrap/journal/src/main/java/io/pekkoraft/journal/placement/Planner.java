@@ -15,10 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, finishes and abandons moves during one term of the placement group's leader. Only one move runs at a time. Therefore a stalled move is replaced by another, and a move that only rebalances is replaced when a repair is needed.
+ * Starts, finishes and abandons moves during one term of the placement group's leader. Only one
+ * move runs at a time. Therefore a stalled move is replaced by another, and a move that only
+ * rebalances is replaced when a repair is needed.
  */
 final class Planner {
-  /** A move is abandoned if its target does not respond, or has not joined the partition, for this long. */
+  /**
+   * A move is abandoned if its target does not respond, or has not joined the partition, for this
+   * long.
+   */
   private static final long TARGET_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long LONGEST_STALL_NANOS = Duration.ofDays(1).toNanos();
@@ -105,7 +110,10 @@ final class Planner {
     return replaced(table, move, isStuck, new PlacementRule(table, answering));
   }
 
-  /** Replaces the move if there is an alternative. Otherwise it continues, so that the target keeps the data already fetched. */
+  /**
+   * Replaces the move if there is an alternative. Otherwise it continues, so that the target keeps
+   * the data already fetched.
+   */
   private PlacementTable replaced(
       PlacementTable table, Move move, boolean isStuck, PlacementRule rule) {
     Move other =
@@ -152,7 +160,10 @@ final class Planner {
     }
   }
 
-  /** Tracks the move's progress. Only a new minimum of the lag counts, because even a stuck target's lag fluctuates. */
+  /**
+   * Tracks the move's progress. Only a new minimum of the lag counts, because even a stuck target's
+   * lag fluctuates.
+   */
   private void watch(PlacementTable table, long nowNanos) {
     Progress now = table.progress();
     if (!Objects.equals(table.move(), watched)) {

@@ -45,7 +45,9 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   }
 
   /**
-   * Returns whether the leader's status shows that this node was removed. A leader of another epoch is not trusted, because it may lack this node's data. Neither is a leader of an earlier term, which may not know that this node was added.
+   * Returns whether the leader's status shows that this node was removed. A leader of another epoch
+   * is not trusted, because it may lack this node's data. Neither is a leader of an earlier term,
+   * which may not know that this node was added.
    */
   static boolean excludes(RaftStatus leader, RaftStatus own, boolean hasLog) {
     boolean isSameEpoch = leader.group().equals(own.group());
@@ -55,7 +57,10 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
         && (!hasLog || (isSameEpoch && knowsAsMuch));
   }
 
-  /** Requests a no-op membership change, which writes nothing and succeeds once the configuration is committed. */
+  /**
+   * Requests a no-op membership change, which writes nothing and succeeds once the configuration is
+   * committed.
+   */
   private CompletionStage<Boolean> isCommitted(String address, RaftStatus leader) {
     Configuration members = leader.configuration();
     return admin

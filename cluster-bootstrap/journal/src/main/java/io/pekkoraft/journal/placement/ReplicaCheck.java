@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks the members of a partition whether their replicas are ready. The leader tracks only their logs, and a member with a complete log can still have a failed or lagging store.
+ * Asks the members of a partition whether their replicas are ready. The leader tracks only their
+ * logs, and a member with a complete log can still have a failed or lagging store.
  */
 record ReplicaCheck(RemoteAdmin admin, AddressBook book) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and deletes this node's replica of one partition, and changes the partition's membership while that replica is the leader. An entry in the placement table is enough to start a replica, but a deletion also needs a {@link RemovalCheck}.
+ * Starts and deletes this node's replica of one partition, and changes the partition's membership
+ * while that replica is the leader. An entry in the placement table is enough to start a replica,
+ * but a deletion also needs a {@link RemovalCheck}.
  */
 final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
@@ -101,7 +103,9 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Stops the replica after the current step and keeps its data. Called when the journal was recovered without this node. The old group may still have a majority, and would then never notice that it was replaced.
+   * Stops the replica after the current step and keeps its data. Called when the journal was
+   * recovered without this node. The old group may still have a majority, and would then never
+   * notice that it was replaced.
    */
   void stopPermanently() {
     work =
@@ -177,7 +181,10 @@ final class ReplicaKeeper {
     return member.stop(TIMEOUT).thenComposeAsync(stopped -> replica.delete(), mayBlock);
   }
 
-  /** Returns whether the table lists another epoch of this partition, and the local epoch is not its successor. */
+  /**
+   * Returns whether the table lists another epoch of this partition, and the local epoch is not its
+   * successor.
+   */
   private boolean isForeign(PlacementTable table, GroupIdentity own) {
     Replicas known = table.partitions().get(name());
     return known != null
@@ -186,7 +193,9 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Returns the partition's epoch according to the table. After a restore under another cluster name, the table still has the original cluster's epoch until the leader reports, so that epoch is translated.
+   * Returns the partition's epoch according to the table. After a restore under another cluster
+   * name, the table still has the original cluster's epoch until the leader reports, so that epoch
+   * is translated.
    */
   private static long epochOf(Replicas known, String cluster, long own) {
     long ofCopy = GroupIdentity.copiedTo(cluster, known.epoch());

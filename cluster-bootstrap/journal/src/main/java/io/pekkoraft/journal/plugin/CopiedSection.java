@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a plug-in's configuration section. With other persistence plug-ins, users separate data by copying a section and changing its storage location. An actor system has only one replicated journal, so a copied section would silently share its data with the original.
+ * Checks a plug-in's configuration section. With other persistence plug-ins, users separate data by
+ * copying a section and changing its storage location. An actor system has only one replicated
+ * journal, so a copied section would silently share its data with the original.
  */
 public final class CopiedSection {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedSection.class);
@@ -32,7 +34,8 @@ public final class CopiedSection {
   }
 
   /**
-   * Logs a warning if the copy overrides journal settings, which has no effect. Returns an exception if the copy names a different group.
+   * Logs a warning if the copy overrides journal settings, which has no effect. Returns an
+   * exception if the copy names a different group.
    *
    * @param path the id of the plug-in
    */
@@ -74,7 +77,9 @@ public final class CopiedSection {
     return Optional.empty();
   }
 
-  /** Returns the journal settings that the copy overrides, each mapped to its full path in the copy. */
+  /**
+   * Returns the journal settings that the copy overrides, each mapped to its full path in the copy.
+   */
   private static Map<String, String> changes(Config journal, Config copy, String path) {
     Map<String, String> changed = new TreeMap<>();
     journal

@@ -11,7 +11,8 @@ import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Converts between Pekko's events and stored events, without applying event adapters. The returned futures complete or fail as described in {@link Payloads}.
+ * Converts between Pekko's events and stored events, without applying event adapters. The returned
+ * futures complete or fail as described in {@link Payloads}.
  */
 public final class EventConversion {
   private final Payloads payloads;
@@ -46,7 +47,9 @@ public final class EventConversion {
         : List.of();
   }
 
-  /** Converts a stored event. As in other journals, the payload is not wrapped in {@code Tagged}. */
+  /**
+   * Converts a stored event. As in other journals, the payload is not wrapped in {@code Tagged}.
+   */
   public CompletableFuture<PersistentRepr> toPersistent(String persistenceId, EntityEvent stored) {
     CompletableFuture<PersistentRepr> event =
         payloads

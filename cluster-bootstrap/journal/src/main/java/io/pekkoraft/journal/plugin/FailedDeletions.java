@@ -6,7 +6,10 @@ import java.util.Set;
 /**
  * The deletions of durable states that have failed on this node. Thread-safe.
  *
- * <p>A {@code DurableStateBehavior} assumes that its deletion at revision n has succeeded, and writes revision n + 1 next. If another instance has stored revision n instead, that write would overwrite its state. Pekko does not say which instance is writing, so this node refuses revision n + 1 for all instances.
+ * <p>A {@code DurableStateBehavior} assumes that its deletion at revision n has succeeded, and
+ * writes revision n + 1 next. If another instance has stored revision n instead, that write would
+ * overwrite its state. Pekko does not say which instance is writing, so this node refuses revision
+ * n + 1 for all instances.
  */
 final class FailedDeletions {
   /** The oldest deletions beyond this number are forgotten. */
@@ -29,7 +32,9 @@ final class FailedDeletions {
   }
 
   /**
-   * Returns whether an instance that recovers the stored revision would reach a refused one. Its first write is refused if another writer has taken the deletion's revision, and otherwise its second write is.
+   * Returns whether an instance that recovers the stored revision would reach a refused one. Its
+   * first write is refused if another writer has taken the deletion's revision, and otherwise its
+   * second write is.
    */
   synchronized boolean obstructs(String id, long stored) {
     return refuses(id, stored + 1) || refuses(id, stored + 2);

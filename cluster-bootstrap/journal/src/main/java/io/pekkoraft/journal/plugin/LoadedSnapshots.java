@@ -9,7 +9,9 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the details of a recovery's snapshot load from the snapshot store to the journal plug-in. {@link PagedReplay} needs the selection criteria to decide whether it may skip deleted events. The epoch shows whether the journal was restored between the load and the replay. Thread-safe.
+ * Passes the details of a recovery's snapshot load from the snapshot store to the journal plug-in.
+ * {@link PagedReplay} needs the selection criteria to decide whether it may skip deleted events.
+ * The epoch shows whether the journal was restored between the load and the replay. Thread-safe.
  */
 final class LoadedSnapshots implements Extension {
   /** No replay follows if the entity stops or has another journal, so old loads are forgotten. */
@@ -55,7 +57,10 @@ final class LoadedSnapshots implements Extension {
     return waiting != null && waiting.epoch() != 0 && waiting.epoch() != presentEpoch;
   }
 
-  /** Removes a load and returns its criteria, or null if the recovery did not use this journal's snapshot store. */
+  /**
+   * Removes a load and returns its criteria, or null if the recovery did not use this journal's
+   * snapshot store.
+   */
   synchronized @Nullable SnapshotCriteria take(String id, long sequenceNr) {
     Load load = new Load(id, sequenceNr);
     Recoveries waiting = loads.remove(load);

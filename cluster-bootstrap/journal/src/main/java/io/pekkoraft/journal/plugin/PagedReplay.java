@@ -16,9 +16,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays an entity's events page by page, so that other requests are served in between. Pekko sets no deadline for a replay, so the client's timeout applies to each page. The next page is read while the entity handles the current one, so at most two pages are in memory.
+ * Replays an entity's events page by page, so that other requests are served in between. Pekko sets
+ * no deadline for a replay, so the client's timeout applies to each page. The next page is read
+ * while the entity handles the current one, so at most two pages are in memory.
  *
- * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during the recovery, because the entity would otherwise recover a wrong state.
+ * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during
+ * the recovery, because the entity would otherwise recover a wrong state.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;

@@ -14,7 +14,9 @@ import org.apache.pekko.pattern.Patterns;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Tracks the actors whose replay is about to begin, so that replays can apply backpressure. Pekko does not tell the plug-in which actor a replay is for, and puts all events into that actor's mailbox without waiting. Thread-safe.
+ * Tracks the actors whose replay is about to begin, so that replays can apply backpressure. Pekko
+ * does not tell the plug-in which actor a replay is for, and puts all events into that actor's
+ * mailbox without waiting. Thread-safe.
  */
 final class RecoveringActors {
   /** This timeout matters only if an actor hangs, since Pekko also answers for a stopped actor. */
@@ -53,7 +55,9 @@ final class RecoveringActors {
   }
 
   /**
-   * Delays each page until the actor has handled the previous one. Single events are still delivered at long intervals, because Pekko fails a recovery if no event arrives between two ticks of {@code recovery-event-timeout}.
+   * Delays each page until the actor has handled the previous one. Single events are still
+   * delivered at long intervals, because Pekko fails a recovery if no event arrives between two
+   * ticks of {@code recovery-event-timeout}.
    */
   private final class ActorPace implements PagedReplay.Pace {
     private final ActorRef actor;
@@ -63,7 +67,9 @@ final class RecoveringActors {
       this.actor = actor;
     }
 
-    /** Sends {@code Identify}, which every actor answers once it has processed the earlier messages. */
+    /**
+     * Sends {@code Identify}, which every actor answers once it has processed the earlier messages.
+     */
     @Override
     public void endPage() {
       handled = new CompletableFuture<>();

@@ -34,7 +34,9 @@ import scala.runtime.BoxedUnit;
 /**
  * The journal plug-in {@code pekko-raft.journal.events}.
  *
- * <p>An atomic write is <em>rejected</em> only if its events cannot be serialized or are too large. A write that the group refuses is a <em>failure</em>, which stops the entity. A rejection would let a classic persistent actor continue although it has been fenced.
+ * <p>An atomic write is <em>rejected</em> only if its events cannot be serialized or are too large.
+ * A write that the group refuses is a <em>failure</em>, which stops the entity. A rejection would
+ * let a classic persistent actor continue although it has been fenced.
  */
 public final class ReplicatedJournal extends AsyncWriteJournal {
   private final ActorSystem<?> system;
@@ -47,7 +49,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Turns turns;
   private final Optional<OperatorException> refusal;
 
-  /** Runs a task once the mailbox is empty, since Pekko pins this actor to one thread by default. This batches a burst of requests without a timer, which would delay a single write. */
+  /**
+   * Runs a task once the mailbox is empty, since Pekko pins this actor to one thread by default.
+   * This batches a burst of requests without a timer, which would delay a single write.
+   */
   private final Executor afterMailbox = context().dispatcher();
 
   /** The message that this actor is handling, if it begins a recovery. */
@@ -87,7 +92,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     request = null;
   }
 
-  /** Records the skipped sequence numbers if an event adapter throws. Pekko then rejects the whole batch without calling the plug-in. */
+  /**
+   * Records the skipped sequence numbers if an event adapter throws. Pekko then rejects the whole
+   * batch without calling the plug-in.
+   */
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
     try {

@@ -51,7 +51,8 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * Prevents Pekko from deleting the snapshot after a failed save. Saves are atomic here, so that cleanup could only remove an intact snapshot, whose events may already be deleted.
+   * Prevents Pekko from deleting the snapshot after a failed save. Saves are atomic here, so that
+   * cleanup could only remove an intact snapshot, whose events may already be deleted.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {

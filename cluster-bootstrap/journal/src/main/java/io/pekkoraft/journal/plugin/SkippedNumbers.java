@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks gaps in an entity's sequence numbers. A classic persistent actor continues after a rejected event without reusing its number, but each write must state the last stored number. Thread-safe.
+ * Tracks gaps in an entity's sequence numbers. A classic persistent actor continues after a
+ * rejected event without reusing its number, but each write must state the last stored number.
+ * Thread-safe.
  */
 final class SkippedNumbers {
   /** The placeholder writer of a recovering entity, whose {@code writerUuid} is not known yet. */
@@ -21,7 +23,10 @@ final class SkippedNumbers {
 
   private final Map<Writer, Gap> gaps = new LinkedHashMap<>();
 
-  /** Returns the last stored number before a write that begins at {@code first}, and forgets the gap. */
+  /**
+   * Returns the last stored number before a write that begins at {@code first}, and forgets the
+   * gap.
+   */
   synchronized long take(String id, String writer, long first) {
     Gap gap = gaps.remove(new Writer(id, writer));
     if (gap == null) {
@@ -30,7 +35,10 @@ final class SkippedNumbers {
     return gap != null && gap.last() == first - 1 ? gap.stored() : first - 1;
   }
 
-  /** Records that the writer skips the numbers after {@code stored}, up to and including {@code last}. */
+  /**
+   * Records that the writer skips the numbers after {@code stored}, up to and including {@code
+   * last}.
+   */
   synchronized void skip(String id, String writer, long stored, long last) {
     if (last <= stored) {
       gaps.remove(new Writer(id, writer));

@@ -70,7 +70,9 @@ final class StateRequests<A> {
   }
 
   /**
-   * Rewrites an unchanged state with the next revision, and reads it again. This repeats until the state has the revision that {@link FailedDeletions} refuses. A newly recovered instance can then write again, while the instance whose deletion failed gets a conflict.
+   * Rewrites an unchanged state with the next revision, and reads it again. This repeats until the
+   * state has the revision that {@link FailedDeletions} refuses. A newly recovered instance can
+   * then write again, while the instance whose deletion failed gets a conflict.
    */
   private CompletionStage<Optional<EntityState>> storeAgain(
       JournalClient client, EntityState state) {
@@ -134,7 +136,8 @@ final class StateRequests<A> {
   }
 
   /**
-   * @param revision the stored revision plus one. {@code DurableStateBehavior} passes this value, although Pekko's Javadoc describes the argument as the stored revision
+   * @param revision the stored revision plus one. {@code DurableStateBehavior} passes this value,
+   *     although Pekko's Javadoc describes the argument as the stored revision
    */
   CompletionStage<Done> delete(String id, long revision) {
     return revision > 0
@@ -147,7 +150,8 @@ final class StateRequests<A> {
   }
 
   /**
-   * Deletes a state, and delays the id's later requests until the deletion has finished. A {@code DurableStateBehavior} does not wait for its deletion.
+   * Deletes a state, and delays the id's later requests until the deletion has finished. A {@code
+   * DurableStateBehavior} does not wait for its deletion.
    */
   private CompletionStage<Done> tombstone(String id, long revision) {
     return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, revision)));

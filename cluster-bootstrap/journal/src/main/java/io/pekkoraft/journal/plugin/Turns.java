@@ -10,7 +10,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Passes the requests for each persistence id to the journal's client in the order in which the plug-in received them. Otherwise a request that waits for its serializer, or is sent in parts, could be overtaken. Requests for different ids do not wait for each other. Thread-safe.
+ * Passes the requests for each persistence id to the journal's client in the order in which the
+ * plug-in received them. Otherwise a request that waits for its serializer, or is sent in parts,
+ * could be overtaken. Requests for different ids do not wait for each other. Thread-safe.
  */
 final class Turns {
   interface Request<T> {
@@ -49,7 +51,10 @@ final class Turns {
                 }));
   }
 
-  /** Starts a request after the id's earlier requests were sent. Never throws; the stage fails instead. */
+  /**
+   * Starts a request after the id's earlier requests were sent. Never throws; the stage fails
+   * instead.
+   */
   <T> CompletionStage<T> take(String id, Request<T> request) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletableFuture<Void> earlier = latest.put(id, turn);

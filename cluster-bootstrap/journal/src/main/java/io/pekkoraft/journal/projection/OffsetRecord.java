@@ -77,7 +77,10 @@ public final class OffsetRecord<O> {
     return CompletableFuture.completedFuture((Optional<O>) stored);
   }
 
-  /** Returns whether the projection was paused at the last load. Changing the offset keeps the pause. */
+  /**
+   * Returns whether the projection was paused at the last load. Changing the offset keeps the
+   * pause.
+   */
   boolean isPaused() {
     return isPaused;
   }

@@ -30,7 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a projection, from its start until it stops or fails. Callbacks get an explicit executor, because a stage that wraps a Scala future would otherwise run them on the JVM's common pool.
+ * One run of a projection, from its start until it stops or fails. Callbacks get an explicit
+ * executor, because a stage that wraps a Scala future would otherwise run them on the JVM's common
+ * pool.
  */
 final class ProjectionRun<O, E> {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
@@ -88,7 +90,8 @@ final class ProjectionRun<O, E> {
       return completedFuture(Done.getInstance());
     }
     progress.loaded(record.revision());
-    return recordingFailure(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
+    return recordingFailure(
+            call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
         .thenCompose(ended -> recordingFailure(processing))
         .thenComposeAsync(idle -> call(handler::stop), executor);
   }
@@ -118,7 +121,10 @@ final class ProjectionRun<O, E> {
         .mapMaterializedValue(started -> NotUsed.getInstance());
   }
 
-  /** Continues from the end of the surviving history. The stored offset refers to an event that another partition has lost. */
+  /**
+   * Continues from the end of the surviving history. The stored offset refers to an event that
+   * another partition has lost.
+   */
   @SuppressWarnings("unchecked") // the caller has checked that the stored offset is an Offset
   private Source<E, NotUsed> sourceAfterLoss(JournalQueryException lost) {
     Offset kept = lost.lastKeptOffset().orElseThrow();

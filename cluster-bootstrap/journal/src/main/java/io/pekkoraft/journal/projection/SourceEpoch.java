@@ -23,7 +23,10 @@ final class SourceEpoch {
     this.source = source;
   }
 
-  /** Returns the check if one is needed. Watching one source partition is enough, because a query delivers an offset only after all its partitions have passed it. */
+  /**
+   * Returns the check if one is needed. Watching one source partition is enough, because a query
+   * delivers an offset only after all its partitions have passed it.
+   */
   static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
     List<JournalClient> sources =
         provider instanceof BySlicesSourceProvider range && isValid(range)

@@ -4,11 +4,14 @@ import java.util.Set;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 
 /**
- * Recognizes Pekko's built-in source providers, which return a query's stream unchanged. In other sources, a failure can overtake buffered events, and the offsets may differ from the journal's.
+ * Recognizes Pekko's built-in source providers, which return a query's stream unchanged. In other
+ * sources, a failure can overtake buffered events, and the offsets may differ from the journal's.
  */
 final class StockSources {
   /**
-   * The providers are private classes nested in these types. They are matched by name, because their libraries are optional and no interface distinguishes them from an application's provider.
+   * The providers are private classes nested in these types. They are matched by name, because
+   * their libraries are optional and no interface distinguishes them from an application's
+   * provider.
    */
   private static final Set<String> FACTORIES =
       Set.of(

@@ -57,7 +57,10 @@ final class WatchedHandler<E> extends Handler<E> {
     return handler.stop();
   }
 
-  /** Returns the position of the unfinished envelope as text with a leading space, or an empty string. */
+  /**
+   * Returns the position of the unfinished envelope as text with a leading space, or an empty
+   * string.
+   */
   String place() {
     E envelope = unfinished;
     if (envelope == null) {
@@ -87,7 +90,10 @@ final class WatchedHandler<E> extends Handler<E> {
     return field(envelope, accessor).map(format::formatted).orElse("");
   }
 
-  /** Reads a field by reflection, because Pekko's envelopes have no common type, and some are in optional libraries. */
+  /**
+   * Reads a field by reflection, because Pekko's envelopes have no common type, and some are in
+   * optional libraries.
+   */
   private static Optional<Object> field(Object envelope, String accessor) {
     try {
       return Optional.ofNullable(envelope.getClass().getMethod(accessor).invoke(envelope));

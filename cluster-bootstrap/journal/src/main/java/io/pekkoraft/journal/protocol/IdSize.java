@@ -1,6 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
-/** The number and total size of an id's items in one page, up to the sequence number {@code lastNumber}. */
+/**
+ * The number and total size of an id's items in one page, up to the sequence number {@code
+ * lastNumber}.
+ */
 public record IdSize(String persistenceId, long lastNumber, long items, long bytes) {
   public IdSize plus(IdSize later) {
     return new IdSize(persistenceId, later.lastNumber, items + later.items, bytes + later.bytes);

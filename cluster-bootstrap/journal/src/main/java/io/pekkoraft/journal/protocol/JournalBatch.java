@@ -3,12 +3,14 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * The only command type of the journal's group: a batch of operations from one process. Each operation succeeds or fails independently.
+ * The only command type of the journal's group: a batch of operations from one process. Each
+ * operation succeeds or fails independently.
  *
  * @param bootId identifies this start of the sending process. It is never 0
  * @param micros the sender's time of day, in microseconds since 1970
  * @param epoch the only epoch in which the command can be appended, or 0 if the sender knows none
- * @param epochCount the sender's request count when it last saw the epoch change, or 0 if it never did
+ * @param epochCount the sender's request count when it last saw the epoch change, or 0 if it never
+ *     did
  */
 public record JournalBatch(
     long bootId, long micros, long epoch, long epochCount, List<JournalOperation> operations) {

@@ -1,6 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
-/** The limits of the journal's format. They affect the results of commands, so they are not configurable. */
+/**
+ * The limits of the journal's format. They affect the results of commands, so they are not
+ * configurable.
+ */
 public final class JournalLimits {
   /** The first byte of every command, query, result and answer. */
   public static final int VERSION = 1;
@@ -36,7 +39,10 @@ public final class JournalLimits {
     checkName("a persistence id", persistenceId);
   }
 
-  /** Rejects long names and unpaired surrogates. UTF-8 cannot encode the latter, so two names could get the same key. */
+  /**
+   * Rejects long names and unpaired surrogates. UTF-8 cannot encode the latter, so two names could
+   * get the same key.
+   */
   static void checkName(String kind, String name) {
     if (name.length() > NAME_LENGTH) {
       throw new IllegalArgumentException(

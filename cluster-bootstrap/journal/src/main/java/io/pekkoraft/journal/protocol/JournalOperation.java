@@ -45,7 +45,10 @@ public sealed interface JournalOperation
         || (this instanceof MigrationOperation && !(this instanceof MigrationOperation.ChangeLock));
   }
 
-  /** Returns whether a {@code DONE} result carries the partition's clock. The value is 0 in version 1. */
+  /**
+   * Returns whether a {@code DONE} result carries the partition's clock. The value is 0 in version
+   * 1.
+   */
   default boolean isAnsweredWithClock() {
     return this instanceof Append || this instanceof PutState || this instanceof Close;
   }

@@ -7,8 +7,8 @@ import java.util.function.Function;
  * The answer to a query. A page may be empty although it is not at the end, because the work for
  * one page is bounded.
  *
- * @param next the start of the next page. For a query by stamps, pass it as {@code after}. For the events of
- *     one id, pass it as {@code from}
+ * @param next the start of the next page. For a query by stamps, pass it as {@code after}. For the
+ *     events of one id, pass it as {@code from}
  * @param atEnd whether the journal had nothing more in the range that was asked for
  * @param last for a query by stamps, a stamp that no stored item exceeds and that every later item
  *     will exceed. For the events of one id, its highest sequence number

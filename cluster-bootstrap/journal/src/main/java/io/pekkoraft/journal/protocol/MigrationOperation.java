@@ -3,7 +3,8 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * The operations of an import or an export. Each can safely be repeated, even by a later run. If an item's stamp is 0, the journal assigns a new stamp.
+ * The operations of an import or an export. Each can safely be repeated, even by a later run. If an
+ * item's stamp is 0, the journal assigns a new stamp.
  */
 public sealed interface MigrationOperation extends JournalOperation {
   /** A placeholder for operations that do not belong to a single persistence id. */
@@ -37,7 +38,9 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /** Stores events, skipping those that the journal already has. They may belong to different ids. */
+  /**
+   * Stores events, skipping those that the journal already has. They may belong to different ids.
+   */
   record ImportEvents(List<StampedEvent> events) implements MigrationOperation {
     public ImportEvents {
       events.forEach(it -> check(it.persistenceId(), it.stamp(), it.event().sequenceNr()));

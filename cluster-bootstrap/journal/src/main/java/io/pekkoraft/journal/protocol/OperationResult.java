@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 public record OperationResult(Code code, long value) {
   public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
 
-  /** The partition has no room for new data. This reuses {@code LOCKED}, because 0.3.0 clients cannot decode a new code. */
+  /**
+   * The partition has no room for new data. This reuses {@code LOCKED}, because 0.3.0 clients
+   * cannot decode a new code.
+   */
   public static final OperationResult FULL = new OperationResult(Code.LOCKED, 1);
 
   /** The result of a malformed command, of which no operation was applied. */
@@ -18,13 +21,18 @@ public record OperationResult(Code code, long value) {
   /** The kinds of results. */
   public enum Code {
     /**
-     * The operation took effect, now or in an earlier attempt. For an {@code Open}, the value is the highest sequence number.
-     * See also {@link JournalOperation#isAnsweredWithClock}.
+     * The operation took effect, now or in an earlier attempt. For an {@code Open}, the value is
+     * the highest sequence number. See also {@link JournalOperation#isAnsweredWithClock}.
      */
     DONE(0),
-    /** The client must send the next step, using the value as sequence number, revision or part number. */
+    /**
+     * The client must send the next step, using the value as sequence number, revision or part
+     * number.
+     */
     CONTINUE(1),
-    /** The operation does not follow the stored sequence number or revision, which the value holds. */
+    /**
+     * The operation does not follow the stored sequence number or revision, which the value holds.
+     */
     CONFLICT(2),
     /** The id was opened again, or the journal was restored, after the sender had opened it. */
     FENCED(3),

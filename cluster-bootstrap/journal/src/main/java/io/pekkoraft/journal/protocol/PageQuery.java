@@ -60,7 +60,9 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for an empty page whose {@code last} is the highest stamp that the partition has reached. */
+  /**
+   * Asks for an empty page whose {@code last} is the highest stamp that the partition has reached.
+   */
   record LastStamp() implements PageQuery {
     @Override
     public void write(FieldOutput out) {
@@ -180,7 +182,10 @@ public sealed interface PageQuery {
     }
   }
 
-  /** The tables that a {@link Scan} can read. Heads and snapshots are returned as {@link ScannedId}s. */
+  /**
+   * The tables that a {@link Scan} can read. Heads and snapshots are returned as {@link
+   * ScannedId}s.
+   */
   enum Table {
     EVENTS,
     HEADS,
@@ -189,7 +194,8 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for a table's items in key order, starting after the given item, or at the beginning if the id is empty. {@code HEADS} is up to date only while the journal is locked.
+   * Asks for a table's items in key order, starting after the given item, or at the beginning if
+   * the id is empty. {@code HEADS} is up to date only while the journal is locked.
    */
   record Scan(Table table, String afterId, long afterNumber) implements PageQuery {
     @Override
@@ -200,8 +206,8 @@ public sealed interface PageQuery {
 
   /**
    * Asks for the ids of a table that begin with a prefix, as {@link ScannedId}s in the order of
-   * their keys. Ids whose data is deleted may be included, and are marked as deleted. Members of 0.3.0 reject
-   * this query and the following ones.
+   * their keys. Ids whose data is deleted may be included, and are marked as deleted. Members of
+   * 0.3.0 reject this query and the following ones.
    */
   record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
     public IdsIn {

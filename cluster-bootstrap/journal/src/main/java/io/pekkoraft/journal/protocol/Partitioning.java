@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The division of a journal's slices among its partitions, which are numbered from 0. The group names contain the partition count. So a process that is configured with a different count reaches no partition, and commands need no check of the count.
+ * The division of a journal's slices among its partitions, which are numbered from 0. The group
+ * names contain the partition count. So a process that is configured with a different count reaches
+ * no partition, and commands need no check of the count.
  *
  * @param journal the value of {@code pekko-raft.journal.group}
  */

@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 
-/** The id of a projection. It replaces {@code ProjectionId}, because Pekko Projections is an optional dependency. */
+/**
+ * The id of a projection. It replaces {@code ProjectionId}, because Pekko Projections is an
+ * optional dependency.
+ */
 public record ProjectionName(String name, String key) {
   public static final String PREFIX = JournalLimits.PROJECTION_TYPE + "|";
 
   /**
-   * Returns the id of the durable state that holds the offset. The name is URL-encoded, so that a {@code |} in it cannot make two ids collide.
+   * Returns the id of the durable state that holds the offset. The name is URL-encoded, so that a
+   * {@code |} in it cannot make two ids collide.
    */
   public String persistenceId() {
     return PREFIX + URLEncoder.encode(name, UTF_8) + "|" + key;

@@ -5,12 +5,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The {@link Topic}s that the latest commands of a partition have written. They are kept only in memory, and no command's result depends on them. Not thread-safe.
+ * The {@link Topic}s that the latest commands of a partition have written. They are kept only in
+ * memory, and no command's result depends on them. Not thread-safe.
  */
 public final class RecentWrites {
   private static final int CAPACITY = 8192;
 
-  /** How many entries are checked for a duplicate. The events of one write mostly share a few topics. */
+  /**
+   * How many entries are checked for a duplicate. The events of one write mostly share a few
+   * topics.
+   */
   private static final int COMPARED = 8;
 
   /** A write to a {@link Topic#name} and a slice, by the command at a log index. */

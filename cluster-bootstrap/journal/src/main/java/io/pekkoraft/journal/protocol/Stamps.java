@@ -11,7 +11,9 @@ public final class Stamps {
   /** The cap on the time of day (in the year 2112), which keeps stamps from overflowing. */
   public static final long LATEST_MICROS = 1L << 52;
 
-  /** Microsecond values below this limit (April 1970) hold the original offsets of imported items. */
+  /**
+   * Microsecond values below this limit (April 1970) hold the original offsets of imported items.
+   */
   private static final long ORDERINGS = 1L << 43;
 
   private Stamps() {}
@@ -51,7 +53,8 @@ public final class Stamps {
   }
 
   /**
-   * Returns an item's offset, which is its stamp unless an import has preserved its original offset.
+   * Returns an item's offset, which is its stamp unless an import has preserved its original
+   * offset.
    */
   public static long offsetOf(long stamp) {
     return micros(stamp) < ORDERINGS ? micros(stamp) : stamp;

@@ -1,7 +1,8 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * The writes that a live query waits for: those with one name, in an inclusive range of slices. A name is the hash of an id, a tag or an entity type, so collisions can cause spurious wake-ups.
+ * The writes that a live query waits for: those with one name, in an inclusive range of slices. A
+ * name is the hash of an id, a tag or an entity type, so collisions can cause spurious wake-ups.
  */
 public record Topic(long name, int minSlice, int maxSlice) {
   private static final int ID = 1;

@@ -5,7 +5,9 @@ import scala.collection.immutable.Map;
 import scala.collection.immutable.Map$;
 
 /**
- * The ids and sequence numbers of the delivered items that share a stream's latest timestamp. Each partition can have an item in the same microsecond. A {@code TimestampOffset} must list them all, or a resumed query would deliver them again.
+ * The ids and sequence numbers of the delivered items that share a stream's latest timestamp. Each
+ * partition can have an item in the same microsecond. A {@code TimestampOffset} must list them all,
+ * or a resumed query would deliver them again.
  */
 final class DeliveredItems {
   private static final Map<String, Object> NONE = Map$.MODULE$.empty();

@@ -36,7 +36,10 @@ final class EventDecoder {
       CompletableFuture<Object> payload,
       CompletableFuture<Option<Object>> metadata) {}
 
-  /** Deserializes an event. The stage never fails, because a stream failure would overtake earlier events. */
+  /**
+   * Deserializes an event. The stage never fails, because a stream failure would overtake earlier
+   * events.
+   */
   CompletionStage<Decoded> decode(String query, StampedEvent stored) {
     CompletableFuture<Object> payload = payloads.deserialize(stored.event().payload());
     var metadata = payloads.deserializeOptional(stored.event().metadata());
@@ -50,7 +53,9 @@ final class EventDecoder {
   }
 
   /**
-   * Returns an envelope for each event that the adapter produces from the stored event. Only the last envelope's offset lies after the stored event, so a reader that stops between the envelopes misses none of them.
+   * Returns an envelope for each event that the adapter produces from the stored event. Only the
+   * last envelope's offset lies after the stored event, so a reader that stops between the
+   * envelopes misses none of them.
    */
   List<EventEnvelope> envelopes(Decoded decoded, DeliveredItems delivered) {
     StampedEvent stored = decoded.stored();

@@ -29,7 +29,9 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Lists the ids and sizes in the partitions. Each page is a linearizable read that can time out. */
+/**
+ * Lists the ids and sizes in the partitions. Each page is a linearizable read that can time out.
+ */
 public final class JournalInventory {
   /** Each id costs a lookup in the store. */
   private static final int PAGE_IDS = 256;

@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
  * Emits the items of several partitions in the order of their stamps. An item is emitted only when
  * every partition has been read past its stamp, so none can appear behind an offset later.
  *
- * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a command that advances the clock. A mere difference between the partitions' clocks causes no command, so queries of an idle journal write nothing. The stage reads only on demand.
+ * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a
+ * command that advances the clock. A mere difference between the partitions' clocks causes no
+ * command, so queries of an idle journal write nothing. The stage reads only on demand.
  */
 final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(MergeStage.class);
@@ -175,7 +177,10 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         return cursor.position >= cursor.firstLast && cursor.last >= query.reached();
       }
 
-      /** Sends the next request needed to read the partition up to a stamp, or else continues with newer items. */
+      /**
+       * Sends the next request needed to read the partition up to a stamp, or else continues with
+       * newer items.
+       */
       void reach(long needed) {
         if (!isIdle() || cursor.isFull()) {
           return;

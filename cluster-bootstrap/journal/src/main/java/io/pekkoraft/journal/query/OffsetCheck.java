@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the start offset of a query. The <em>issuer</em> of an offset is the partition that stored its item. An offset in an {@link OffsetGap} of its issuer is refused. A gap in another partition causes only a warning, because the issuer may have kept working while that partition was down.
+ * Checks the start offset of a query. The <em>issuer</em> of an offset is the partition that stored
+ * its item. An offset in an {@link OffsetGap} of its issuer is refused. A gap in another partition
+ * causes only a warning, because the issuer may have kept working while that partition was down.
  */
 final class OffsetCheck<T> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);
@@ -46,7 +48,9 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns the query with the check added to its first read of the issuer, which is the only linearizable read. So a query never waits for a partition that it does not read. The check runs after the read, so that it also detects a restore between the two.
+   * Returns the query with the check added to its first read of the issuer, which is the only
+   * linearizable read. So a query never waits for a partition that it does not read. The check runs
+   * after the read, so that it also detects a restore between the two.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(
@@ -95,7 +99,9 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Warns if the offset lies in a restore gap of a partition other than the issuer. The reader may have seen events that this partition has lost. It may also miss an unconfirmed event that the old majority dropped but the recovery kept.
+   * Warns if the offset lies in a restore gap of a partition other than the issuer. The reader may
+   * have seen events that this partition has lost. It may also miss an unconfirmed event that the
+   * old majority dropped but the recovery kept.
    */
   private CompletionStage<?> warnIfSetBack(JournalClient other) {
     long offset = Stamps.micros(start.reached());
@@ -107,7 +113,10 @@ final class OffsetCheck<T> {
                     .forEach(gap -> warnUnlessIssuedLater(other, gap)));
   }
 
-  /** Warns unless the offset was issued after the restore. Such an offset can lie in the gap, because the gaps of partitions that are restored together end at different times. */
+  /**
+   * Warns unless the offset was issued after the restore. Such an offset can lie in the gap,
+   * because the gaps of partitions that are restored together end at different times.
+   */
   private void warnUnlessIssuedLater(JournalClient other, OffsetGap lost) {
     long offset = Stamps.micros(start.reached());
     var unused =
@@ -159,7 +168,9 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Throws the refusal unless the offset points into an event that an adapter has split. Such an offset is the event's stamp minus one, so it can appear to belong to the neighbouring partition.
+   * Throws the refusal unless the offset points into an event that an adapter has split. Such an
+   * offset is the event's stamp minus one, so it can appear to belong to the neighbouring
+   * partition.
    */
   private CompletionStage<?> refuseUnlessWithinEvent(JournalQueryException refusal) {
     long offset = start.reached();

@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Emits the pages of a query of one group. It reads only on demand, one page at a time, so a slow
- * consumer costs no memory. The group keeps no state for the query, so a read can be retried at any member. The stage waits indefinitely for an unavailable journal, because waiting cannot skip events. It fails if the epoch changes, because delivered events may then be lost.
+ * consumer costs no memory. The group keeps no state for the query, so a read can be retried at any
+ * member. The stage waits indefinitely for an unavailable journal, because waiting cannot skip
+ * events. It fails if the epoch changes, because delivered events may then be lost.
  */
 final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);

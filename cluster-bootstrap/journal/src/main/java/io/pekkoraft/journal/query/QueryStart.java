@@ -13,7 +13,8 @@ import org.apache.pekko.persistence.query.TimestampOffset;
  *
  * @param after the query reads the stamps above this one
  * @param reached a stamp that the journal must have reached for the offset to be valid
- * @param seen the ids and sequence numbers already delivered in the microsecond that follows {@code after}
+ * @param seen the ids and sequence numbers already delivered in the microsecond that follows {@code
+ *     after}
  */
 record QueryStart(long after, long reached, Map<String, Long> seen) {
   static final QueryStart BEGINNING = new QueryStart(0, 0, Map.of());

@@ -26,7 +26,11 @@ import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** The queries of durable state, shared by the Java and Scala stores. Only the latest revision is stored, so a current query can omit a state that changes before it is read. Following such changes might never end. */
+/**
+ * The queries of durable state, shared by the Java and Scala stores. Only the latest revision is
+ * stored, so a current query can omit a state that changes before it is read. Following such
+ * changes might never end.
+ */
 final class StateChanges {
 
   private final JournalClients clients;
@@ -94,7 +98,10 @@ final class StateChanges {
 
   private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
 
-  /** Deserializes a state. The stage never fails, because a stream failure would overtake earlier states. */
+  /**
+   * Deserializes a state. The stage never fails, because a stream failure would overtake earlier
+   * states.
+   */
   private CompletionStage<Decoded> decode(EntityState state) {
     SerializedValue value = state.value();
     return value == null

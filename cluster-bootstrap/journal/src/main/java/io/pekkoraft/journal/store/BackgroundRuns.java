@@ -6,7 +6,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs long tasks one at a time on a temporary thread. All requests that arrive during a run are merged into one further run, which executes the first request's task.
+ * Runs long tasks one at a time on a temporary thread. All requests that arrive during a run are
+ * merged into one further run, which executes the first request's task.
  */
 final class BackgroundRuns {
   interface Task {

@@ -18,7 +18,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** A RocksDB checkpoint that serves as a snapshot of a {@link RocksStore}. Closing deletes its files. */
+/**
+ * A RocksDB checkpoint that serves as a snapshot of a {@link RocksStore}. Closing deletes its
+ * files.
+ */
 record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
 
   private static final String EXPORT = "export";
@@ -46,7 +49,10 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     return files.stream().anyMatch(file -> file.name().equals("CURRENT"));
   }
 
-  /** Creates a database from the files. Table files are linked, and the rest are copied because RocksDB may change them. */
+  /**
+   * Creates a database from the files. Table files are linked, and the rest are copied because
+   * RocksDB may change them.
+   */
   static void install(List<StateFile> files, Path database) throws IOException {
     CommitDirectories.deleteTree(database);
     Files.createDirectory(database);
@@ -67,7 +73,10 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     }
   }
 
-  /** Verifies the manifest by opening the checkpoint. A running database never reads its manifest, so it cannot detect damage there. */
+  /**
+   * Verifies the manifest by opening the checkpoint. A running database never reads its manifest,
+   * so it cannot detect damage there.
+   */
   static void verifyManifest(Path checkpoint) throws RocksDBException, IOException {
     Set<Path> unlisted = new HashSet<>(tablesOf(checkpoint));
     try (Options options =

@@ -134,7 +134,10 @@ final class CommitDirectories {
     removePending();
   }
 
-  /** Removes unfinished commits by prefix, because RocksDB adds a suffix while it builds a checkpoint. */
+  /**
+   * Removes unfinished commits by prefix, because RocksDB adds a suffix while it builds a
+   * checkpoint.
+   */
   private void removePending() throws IOException {
     for (Path path : list(root)) {
       if (nameOf(path).startsWith(PENDING)) {
@@ -181,7 +184,10 @@ final class CommitDirectories {
     }
   }
 
-  /** Returns a file's name, size and checksum. Table files get no checksum: they have their own, and are too large to read at each commit. */
+  /**
+   * Returns a file's name, size and checksum. Table files get no checksum: they have their own, and
+   * are too large to read at each commit.
+   */
   private static String describe(Path file) throws IOException {
     String nameAndSize = nameOf(file) + " " + Files.size(file);
     if (isTable(file)) {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files of a {@link MemoryStore} snapshot. Entries are grouped into files by the first byte of their key. */
+/**
+ * The files of a {@link MemoryStore} snapshot. Entries are grouped into files by the first byte of
+ * their key.
+ */
 record EntryFiles(@Override List<StateFile> files) implements CapturedFiles {
 
   private static final String PREFIX = "entries-";

@@ -11,14 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that compactions drop deleted values in a new store. RocksDB merges an old file into the next level only if a deeper level is in use. With only level 0, it rewrites each file separately, so a tombstone is never merged with the value that it deletes.
+ * Ensures that compactions drop deleted values in a new store. RocksDB merges an old file into the
+ * next level only if a deeper level is in use. With only level 0, it rewrites each file separately,
+ * so a tombstone is never merged with the value that it deletes.
  */
 final class LastLevel {
   private static final Logger LOG = LoggerFactory.getLogger(LastLevel.class);
 
   private LastLevel() {}
 
-  /** Moves the oldest file to the last level, if all files are in level 0 and some contain tombstones. */
+  /**
+   * Moves the oldest file to the last level, if all files are in level 0 and some contain
+   * tombstones.
+   */
   static void fillIfNeeded(RocksDB rocks) {
     List<LiveFileMetaData> tables = rocks.getLiveFilesMetaData();
     if (tables.stream().anyMatch(table -> table.level() > 0 || table.beingCompacted())

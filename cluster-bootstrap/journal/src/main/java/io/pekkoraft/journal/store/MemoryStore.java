@@ -32,7 +32,10 @@ public final class MemoryStore implements OrderedStore {
   private final Storage storage;
   private NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
 
-  /** The number of open views and scans of {@link #entries}. If there are any, a write copies the map first. */
+  /**
+   * The number of open views and scans of {@link #entries}. If there are any, a write copies the
+   * map first.
+   */
   private int readers;
 
   /** Increases when the views captured so far become invalid. */

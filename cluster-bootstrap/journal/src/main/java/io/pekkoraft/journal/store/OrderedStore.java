@@ -26,7 +26,10 @@ public interface OrderedStore extends StoreView {
     Map.@Nullable Entry<byte[], byte[]> next() throws IOException;
   }
 
-  /** Commits on behalf of a {@link #purge}, which does not know the log position of the latest writes. */
+  /**
+   * Commits on behalf of a {@link #purge}, which does not know the log position of the latest
+   * writes.
+   */
   @FunctionalInterface
   interface Committer {
     /** Completes when a commit that began after this call is durable. Called by any thread. */
@@ -48,7 +51,8 @@ public interface OrderedStore extends StoreView {
   StoreView capture();
 
   /**
-   * Makes all writes durable, atomically with {@code place}, the encoded log position that they reflect.
+   * Makes all writes durable, atomically with {@code place}, the encoded log position that they
+   * reflect.
    *
    * @throws IOException if the commit is not known to be durable. The store keeps the writes, and
    *     the call may be repeated. A rollback returns to either this commit or the one before
@@ -56,14 +60,17 @@ public interface OrderedStore extends StoreView {
   void commit(byte[] place) throws IOException;
 
   /**
-   * Begins a {@link #commit} of the writes so far. Another thread may complete it while the caller continues to read and write. If the store is committed, rolled back, restored or closed meanwhile, the prepared commit is either completed first or fails.
+   * Begins a {@link #commit} of the writes so far. Another thread may complete it while the caller
+   * continues to read and write. If the store is committed, rolled back, restored or closed
+   * meanwhile, the prepared commit is either completed first or fails.
    */
   PreparedCommit prepareCommit(byte[] place) throws IOException;
 
   /**
    * Returns the store to its last commit.
    *
-   * @return the log position of that commit; null if there is none, in which case the store is empty
+   * @return the log position of that commit; null if there is none, in which case the store is
+   *     empty
    */
   byte @Nullable [] rollback() throws IOException;
 
@@ -100,7 +107,9 @@ public interface OrderedStore extends StoreView {
   CompletionStage<Void> purge(Committer committer);
 
   /**
-   * Verifies the checksums of all files in a throttled background task, and reports corruption through {@link #damage}. The check ends early if the store is rolled back or closed. Thread-safe.
+   * Verifies the checksums of all files in a throttled background task, and reports corruption
+   * through {@link #damage}. The check ends early if the store is rolled back or closed.
+   * Thread-safe.
    */
   CompletionStage<Void> verify();
 
@@ -110,7 +119,8 @@ public interface OrderedStore extends StoreView {
   }
 
   /**
-   * Replaces a damaged store with an empty one, and keeps the damaged files. Only a store that can reopen itself supports this.
+   * Replaces a damaged store with an empty one, and keeps the damaged files. Only a store that can
+   * reopen itself supports this.
    */
   default void setAside() throws IOException {
     throw new IOException("This store cannot replace itself. Move its directory aside.");

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 
 /**
- * The key range that a purge rewrites next. The range ends at a file boundary of the deepest level, which has most of the data, so that no file of that level is rewritten twice.
+ * The key range that a purge rewrites next. The range ends at a file boundary of the deepest level,
+ * which has most of the data, so that no file of that level is rewritten twice.
  *
  * @param last the last key of the step; null if the step reaches the end
  * @param bytes the size of the step's files in that level
@@ -18,7 +19,10 @@ record RewriteStep(byte @Nullable [] last, long bytes) {
   /** The maximum size of a step. Large steps are preferred, because each costs a commit. */
   private static final long MAX_BYTES = 1L << 30;
 
-  /** A step uses at most an eighth of the free space, leaving room for other levels and the application. */
+  /**
+   * A step uses at most an eighth of the free space, leaving room for other levels and the
+   * application.
+   */
   private static final int SHARE_OF_FREE_SPACE = 8;
 
   /** Returns the step that starts at a key. It includes at least one file, if any is left. */

@@ -14,9 +14,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /**
- * A point-in-time checkpoint that is written while the database accepts further writes. RocksDB's own checkpoint would include some of those writes.
+ * A point-in-time checkpoint that is written while the database accepts further writes. RocksDB's
+ * own checkpoint would include some of those writes.
  *
- * <p>The constructor switches to a new memtable. Once the earlier memtables are flushed, the table files hold exactly the writes before the switch, and {@link #pin} retains those files. The new memtable must not be flushed before then, so a writer that could fill it has to call {@link #pin} first.
+ * <p>The constructor switches to a new memtable. Once the earlier memtables are flushed, the table
+ * files hold exactly the writes before the switch, and {@link #pin} retains those files. The new
+ * memtable must not be flushed before then, so a writer that could fill it has to call {@link #pin}
+ * first.
  *
  * <p>The caller keeps the database open during each call.
  */

@@ -5,7 +5,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit of a {@link RocksStore} that is in progress. It needs no lock on the store, because the store does not touch the commit directories until this commit has ended.
+ * A commit of a {@link RocksStore} that is in progress. It needs no lock on the store, because the
+ * store does not touch the commit directories until this commit has ended.
  */
 final class RocksCommit implements PreparedCommit {
   private final RocksDatabase database;

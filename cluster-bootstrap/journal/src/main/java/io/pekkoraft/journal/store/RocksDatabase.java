@@ -134,7 +134,10 @@ final class RocksDatabase implements AutoCloseable {
     run(() -> LastLevel.fillIfNeeded(rocks));
   }
 
-  /** Checks that a checkpoint can be opened, before it replaces the previous commit and part of the Raft log. */
+  /**
+   * Checks that a checkpoint can be opened, before it replaces the previous commit and part of the
+   * Raft log.
+   */
   void verifyCheckpoint(Path directory) {
     run(() -> CheckpointFiles.verifyManifest(directory));
   }
@@ -214,7 +217,10 @@ final class RocksDatabase implements AutoCloseable {
     List.copyOf(readers).forEach(reader -> reader.released.join());
   }
 
-  /** Returns the corruption detected so far, or null. If a compaction finds any, the next write reports it. */
+  /**
+   * Returns the corruption detected so far, or null. If a compaction finds any, the next write
+   * reports it.
+   */
   @Nullable IOException damage() {
     return damage;
   }

@@ -9,7 +9,10 @@ import org.rocksdb.RocksDB;
 
 /** Loads RocksDB's native library, and explains what to do if that fails. */
 final class RocksLibrary {
-  /** The first failure. Loading is not retried, because RocksDB could then wait forever for the failed attempt. */
+  /**
+   * The first failure. Loading is not retried, because RocksDB could then wait forever for the
+   * failed attempt.
+   */
   private static @Nullable Throwable failure;
 
   private RocksLibrary() {}
@@ -44,7 +47,8 @@ final class RocksLibrary {
   }
 
   /**
-   * Unpacks and loads the library, and deletes the file at once. By default, RocksDB unpacks it under a new name at each start, and deletes it only at an orderly exit.
+   * Unpacks and loads the library, and deletes the file at once. By default, RocksDB unpacks it
+   * under a new name at each start, and deletes it only at an orderly exit.
    */
   private static void loadWithoutLeftovers() throws IOException {
     NativeLibraryLoader loader = NativeLibraryLoader.getInstance();

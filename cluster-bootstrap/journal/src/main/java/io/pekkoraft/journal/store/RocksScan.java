@@ -14,7 +14,8 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /**
- * The native handles of one scan. Only the creating thread may read from it, and only while the database is open.
+ * The native handles of one scan. Only the creating thread may read from it, and only while the
+ * database is open.
  */
 final class RocksScan {
   static final int UNBOUNDED = 0;
@@ -28,7 +29,10 @@ final class RocksScan {
   private boolean gaveUp;
   private final int maxDeleted;
 
-  /** Thread-local counters that limit the total of skipped tombstones. RocksDB's own limit applies per iterator step. */
+  /**
+   * Thread-local counters that limit the total of skipped tombstones. RocksDB's own limit applies
+   * per iterator step.
+   */
   private @Nullable PerfContext counters;
 
   RocksScan(

@@ -17,7 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The production store. It writes to a working RocksDB database whose write-ahead log is off, because the Raft log already has every write. RocksDB may flush at any time, so the working files can hold half a transaction. A commit is therefore a checkpoint: a directory with hard links to the immutable files, and with the log position. Opening or rolling back replaces the working database with the last commit, so no later write survives.
+ * The production store. It writes to a working RocksDB database whose write-ahead log is off,
+ * because the Raft log already has every write. RocksDB may flush at any time, so the working files
+ * can hold half a transaction. A commit is therefore a checkpoint: a directory with hard links to
+ * the immutable files, and with the log position. Opening or rolling back replaces the working
+ * database with the last commit, so no later write survives.
  *
  * <p>This class references no RocksDB types, so that it can report that the library is missing.
  */
@@ -32,7 +36,8 @@ public final class RocksStore implements OrderedStore {
    * The off-heap memory limits and the compaction age of a process's stores.
    *
    * @param cache for data blocks, indexes and bloom filters
-   * @param writeBufferBytes for writes that are not in a file yet. A scan retains the buffers that existed at its start, so a long scan can double this amount
+   * @param writeBufferBytes for writes that are not in a file yet. A scan retains the buffers that
+   *     existed at its start, so a long scan can double this amount
    * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
    * @param stores how many stores there are. Each gets an equal part of the write buffers, because
    *     a commit relies on knowing when RocksDB may flush them
@@ -72,12 +77,16 @@ public final class RocksStore implements OrderedStore {
   /** Whether the working database may differ from the last commit. */
   private boolean changed;
 
-  /** The commit that another thread may be writing. Call {@link #finishCommit} before using {@link #commits}. */
+  /**
+   * The commit that another thread may be writing. Call {@link #finishCommit} before using {@link
+   * #commits}.
+   */
   private @Nullable RocksCommit prepared;
 
   /**
    * Whether RocksDB has refused the pending writes, as it does when the disk is full. Reads then
-   * fail, so writes must fail too. A failed write stops the member, and clients switch to other members.
+   * fail, so writes must fail too. A failed write stops the member, and clients switch to other
+   * members.
    */
   private boolean isPendingRefused;
 

@@ -16,7 +16,10 @@ final class StoreFormat {
 
   private StoreFormat() {}
 
-  /** Writes the format file if it is missing. Otherwise checks that its kind matches and its version is supported. */
+  /**
+   * Writes the format file if it is missing. Otherwise checks that its kind matches and its version
+   * is supported.
+   */
   static void require(Storage directory, String kind) throws IOException {
     if (!directory.list().contains(FILE)) {
       DurableText.replace(directory, FILE, "version = " + VERSION + "\nkind = " + kind + "\n");

@@ -26,7 +26,8 @@ public interface StoreView extends AutoCloseable {
   void scan(byte[] from, byte[] to, Visitor visitor);
 
   /**
-   * Scans like {@link #scan}, but gives up after skipping about {@code maxDeleted} tombstones. The number of tombstones differs between members, so only queries may use this method.
+   * Scans like {@link #scan}, but gives up after skipping about {@code maxDeleted} tombstones. The
+   * number of tombstones differs between members, so only queries may use this method.
    *
    * @return false if it gave up, somewhere after the last entry that it visited
    */

@@ -12,14 +12,18 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /**
- * Verifies the checksums of table files. RocksDB's own check is not used, because it cannot be throttled or cancelled.
+ * Verifies the checksums of table files. RocksDB's own check is not used, because it cannot be
+ * throttled or cancelled.
  */
 final class TableCheck {
   private static final long BYTES_PER_SECOND = 32 << 20;
 
   private TableCheck() {}
 
-  /** Checks the tables of an open database. Stops early if the database is closed or damage is found. */
+  /**
+   * Checks the tables of an open database. Stops early if the database is closed or damage is
+   * found.
+   */
   static void run(RocksDatabase database, Path directory) throws IOException {
     List<LiveFileMetaData> tables;
     try {
