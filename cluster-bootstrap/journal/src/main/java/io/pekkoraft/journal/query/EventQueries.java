@@ -139,7 +139,7 @@ public final class EventQueries {
                   decoder.envelopes(decoded);
               if (adapted.size() != 1) {
                 throw new IllegalStateException(
-                    "the event adapter returns %d events for event %d of '%s'. Read them by id"
+                    "the event adapter makes %d events from event %d of '%s'. Read them by id"
                         .formatted(adapted.size(), sequenceNr, id));
               }
               return EventDecoder.typed(adapted.get(0));
