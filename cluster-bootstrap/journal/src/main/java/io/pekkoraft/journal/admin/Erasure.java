@@ -19,17 +19,12 @@ public final class Erasure extends JournalValue {
     return tree.flag("complete");
   }
 
-  /**
-   * Returns messages that say where data may remain and what to do; empty if the erasure is
-   * complete.
-   */
+  /** Describes where data may remain and what to do; empty if the erasure is complete. */
   public List<String> unfinished() {
     return tree.texts("unfinished");
   }
 
-  /**
-   * Returns descriptions of the data that is never erased, such as the id itself and older backups.
-   */
+  /** Describes the data that is never erased, such as the id itself and older backups. */
   public List<String> remains() {
     return tree.texts("remains");
   }

@@ -112,9 +112,7 @@ final class ChangeQueue {
     change.end();
   }
 
-  /**
-   * Makes the next change in the lane ready. The given change must have ended and not be in flight.
-   */
+  /** Makes the lane's next change ready, once this one has ended and is not in flight. */
   void release(PendingChange change) {
     if (change.successor == null) {
       lastOfLane.remove(change.lane);

@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that a client's reads and writes share: the epoch, the request counter and the clocks.
- */
+/** The epoch, request counter and clocks that a client's reads and writes share. */
 final class GroupLink {
   /** The pause before a request is sent again. */
   static final Duration RETRY_AFTER = Duration.ofMillis(50);

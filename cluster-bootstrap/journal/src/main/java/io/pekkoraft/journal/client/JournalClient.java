@@ -166,10 +166,7 @@ public interface JournalClient extends AutoCloseable {
   /** Returns how many changes and reads have failed for a reason. */
   long failures(JournalRequestException.Reason reason);
 
-  /**
-   * Fails all pending changes, pending {@link #awaitNews} calls and later requests. Leaves the
-   * group open.
-   */
+  /** Fails all pending changes and waiters, and all later requests. Leaves the group open. */
   @Override
   void close();
 }

@@ -38,9 +38,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The system service of the replicated journal. It owns the partitions and this process's clients.
- */
+/** The journal's system service, which owns the partitions and this process's clients. */
 public final class JournalGroup implements SystemService {
   private final ProcessContext here;
   private final LocalGroups localGroups;

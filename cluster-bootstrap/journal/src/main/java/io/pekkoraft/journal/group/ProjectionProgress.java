@@ -96,9 +96,7 @@ public final class ProjectionProgress {
     }
   }
 
-  /**
-   * Records a pause or a stop. A failed envelope is remembered, so that it can still be skipped.
-   */
+  /** Records a pause or a stop. A failed envelope can still be skipped afterwards. */
   public synchronized void halted() {
     isRunning = false;
     stalledSinceNanos = null;
@@ -138,9 +136,6 @@ public final class ProjectionProgress {
     return Optional.ofNullable(cause);
   }
 
-  /**
-   * Returns whether the projection has failed on its current envelope, or has stalled for too long.
-   */
   public synchronized boolean isStuck() {
     return (failure().isPresent() && isUnfinished) || stalled().compareTo(STUCK_AFTER) >= 0;
   }

@@ -26,9 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The health and the status of a partition of the journal, for a process that has no member of it.
- */
+/** Reports the health and status of a partition that has no member in this process. */
 final class RemotePartition {
   /** Pekko Management gives a health check one second. */
   static final Duration TIMEOUT = Duration.ofMillis(800);
@@ -83,10 +81,7 @@ final class RemotePartition {
         .thenApply(Optional::orElseThrow);
   }
 
-  /**
-   * Adds the storage nodes' addresses. With placement, none of the listed nodes may have the
-   * partition.
-   */
+  /** Adds the storage nodes, because the partition may have moved off all listed nodes. */
   private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
     if (placementGroup == null) {
       return CompletableFuture.completedFuture(listed);

@@ -52,10 +52,6 @@ final class JournalCounters {
     }
   }
 
-  /**
-   * Advances the clock to a sender's time plus the larger of the previous lead and {@code
-   * leastLead}.
-   */
   void jump(long proposedMicros, long leastLead) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
     micros = Math.max(micros, Math.min(now + Math.max(leadMicros, leastLead), LATEST_EPOCH_MICROS));

@@ -23,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteFences {
   private WriteFences() {}
 
-  /**
-   * Returns false for a stale {@code Open}, which a later request of the same process has
-   * overtaken.
-   */
+  /** Returns false if a later request of the same process has overtaken the {@code Open}. */
   static boolean takesOwnership(EntityHead head, long bootId, long count) {
     return head.owner != bootId || count > head.ownerCount;
   }

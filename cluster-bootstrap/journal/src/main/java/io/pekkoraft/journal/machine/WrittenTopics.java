@@ -7,9 +7,7 @@ import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
 
-/**
- * Records the {@link Topic}s that each command writes, so that clients can wake their live queries.
- */
+/** Records the {@link Topic}s that each command writes, for waking live queries. */
 final class WrittenTopics {
   private final RecentWrites recent = new RecentWrites();
   private long index;

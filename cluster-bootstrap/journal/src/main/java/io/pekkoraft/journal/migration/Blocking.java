@@ -10,10 +10,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Blocks on the asynchronous results of a migration's source and target. */
 final class Blocking {
-  /**
-   * A last-resort timeout for a plug-in that never answers. Requests have shorter timeouts of their
-   * own.
-   */
+  /** A last-resort timeout for a plug-in that never answers. */
   static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Blocking() {}

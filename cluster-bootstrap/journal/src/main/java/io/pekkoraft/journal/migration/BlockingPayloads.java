@@ -5,10 +5,7 @@ import io.pekkoraft.journal.protocol.SerializedValue;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 
-/**
- * Calls the application's serializers and blocks for the result. Failures include the persistence
- * id.
- */
+/** Blocking calls to the application's serializers. Failures include the persistence id. */
 record BlockingPayloads(Payloads payloads) {
   SerializedValue serialize(String id, Object object) {
     return Blocking.await("serialize a value of '" + id + "'", payloads.serialize(object));

@@ -27,10 +27,7 @@ final class EventTimes {
     this.query = plan.query() != null ? plan.query() : queryBesideJournal(plan);
   }
 
-  /**
-   * Derives the read journal's id by replacing {@code .journal} with {@code .query}, as R2DBC names
-   * it.
-   */
+  /** Guesses the read journal's id from the naming convention of the R2DBC plug-in. */
   private static @Nullable String queryBesideJournal(MigrationPlan plan) {
     String id = plan.journal().replaceFirst("\\.journal$", ".query");
     Config all = plan.system().settings().config();

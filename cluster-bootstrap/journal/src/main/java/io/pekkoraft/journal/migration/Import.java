@@ -67,9 +67,7 @@ final class Import {
     missing.forEach(id -> run.note("The source has nothing for the listed id '" + id + "'."));
   }
 
-  /**
-   * Waits for state machine version 2, because version 1 does not record that offsets have changed.
-   */
+  /** Waits for state machine version 2. Version 1 cannot record that offsets have changed. */
   private void awaitVersion2() {
     for (JournalClient partition : run.clients.all()) {
       var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);

@@ -62,15 +62,9 @@ final class JdbcTables implements AutoCloseable {
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
   }
 
-  /**
-   * A separate class that is loaded only if HikariCP is in use, because an application may exclude
-   * that library.
-   */
+  /** A separate class, because an application may exclude HikariCP from its class path. */
   private static final class Hikari {
-    /**
-     * Fails fast. The plug-in's own pool would retry silently for minutes, and then report only a
-     * timeout.
-     */
+    /** Fails fast. The plug-in's own pool would retry silently for minutes. */
     static void connectOnce(String pluginId, HikariConfig pool) {
       HikariConfig once = new HikariConfig();
       pool.copyStateTo(once);

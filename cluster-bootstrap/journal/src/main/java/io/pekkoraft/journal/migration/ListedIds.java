@@ -98,9 +98,7 @@ public final class ListedIds {
     return found == null ? entries : found;
   }
 
-  /**
-   * Looks up all entries in the source, and returns the missing ones in their original spelling.
-   */
+  /** Looks up all entries in the source, and returns the missing ones unchanged. */
   List<String> lookUp(Predicate<String> isInSource) {
     Set<String> taken = found;
     if (taken != null) {

@@ -23,10 +23,7 @@ interface OtherStore extends Items {
   /** Stores the items, skipping those that an earlier, interrupted call has stored. */
   void write(Items items);
 
-  /**
-   * Normalizes an item for comparison, by removing the fields that cannot be read back from this
-   * store.
-   */
+  /** Returns the item without the fields that cannot be read back from this store. */
   default Item comparable(Item item) {
     return item;
   }

@@ -35,10 +35,7 @@ final class OtherStores implements AutoCloseable {
   private static final String JDBC = "org.apache.pekko.persistence.jdbc.";
   private static final String BINDINGS = "event-adapter-bindings";
 
-  /**
-   * Version 1.1.0 is the minimum, because it moved to Slick 3.5, which has a different database
-   * type.
-   */
+  /** Older versions are incompatible, because Slick 3.5 changed the database type. */
   private static final Library JDBC_PLUGIN =
       new Library(
           "pekko-persistence-jdbc",

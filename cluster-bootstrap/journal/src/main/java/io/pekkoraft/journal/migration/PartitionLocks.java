@@ -25,9 +25,7 @@ final class PartitionLocks {
     this.partitions = partitions;
   }
 
-  /**
-   * Reads the locks. If a finished import has unlocked only some partitions, this unlocks the rest.
-   */
+  /** Reads the locks, and releases any that a finished import has left behind. */
   MigrationLock read() {
     locks.clear();
     for (JournalClient partition : partitions) {

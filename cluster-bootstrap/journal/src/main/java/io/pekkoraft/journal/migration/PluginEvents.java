@@ -115,10 +115,7 @@ final class PluginEvents implements OtherStore {
         : event.withPayload(new Tagged(event.payload(), new TreeSet<>(tags)));
   }
 
-  /**
-   * Raises an id's highest sequence number by writing and deleting a dummy event. Plug-ins offer no
-   * other way.
-   */
+  /** Writes and deletes a dummy event, the only way to raise the highest sequence number. */
   private void raise(Item.Highest highest) {
     String id = highest.id();
     long number = highest.sequenceNr();

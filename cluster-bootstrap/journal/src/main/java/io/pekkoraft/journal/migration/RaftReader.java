@@ -174,10 +174,7 @@ final class RaftReader {
                     }));
   }
 
-  /**
-   * Concatenates the partitions' iterators. {@code Stream.flatMap} would buffer a whole partition
-   * in the heap.
-   */
+  /** Avoids {@code Stream.flatMap}, whose iterator would buffer a whole partition. */
   private <T> Iterator<T> inEachPartition(Function<JournalClient, Iterator<T>> read) {
     Iterator<JournalClient> partitions = clients.all().iterator();
     return new Iterator<>() {

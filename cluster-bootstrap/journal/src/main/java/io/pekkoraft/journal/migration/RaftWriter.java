@@ -59,9 +59,7 @@ final class RaftWriter {
     }
   }
 
-  /**
-   * Adds an event to the batch. An oversized event is sent alone, so that the error identifies it.
-   */
+  /** Batches an event. An oversized event is sent alone, so that the error identifies it. */
   private void gather(StampedEvent event) {
     long bytes =
         event.event().sizeBound() + new MigrationOperation.ImportEvents(List.of(event)).keyBytes();

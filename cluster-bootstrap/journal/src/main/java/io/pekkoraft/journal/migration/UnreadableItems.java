@@ -53,10 +53,7 @@ record UnreadableItems(
     }
   }
 
-  /**
-   * Handles a failure to load the snapshots below a sequence number. Throws unless they may be
-   * skipped.
-   */
+  /** Handles unreadable snapshots below a sequence number. Throws unless skipping is allowed. */
   void olderSnapshots(String id, long below, Throwable cause) {
     requireAllowed("could not read the snapshot of '%s' below %d: %s".formatted(id, below, cause));
     notes.accept(

@@ -21,10 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Answers one request for stored data. It does not take ownership of ids, so running entities can
- * keep writing.
- */
+/** Answers one request for stored data, without fencing running entities. */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;
 

@@ -38,10 +38,7 @@ final class LocalReport {
   private final JournalGroup journal;
   private final ActorSystem<?> system;
 
-  /**
-   * The latest search for backups. Requests share it, so that a hanging network mount blocks only
-   * one thread.
-   */
+  /** Shared by all requests, so that a hanging network mount blocks only one thread. */
   private CompletableFuture<Optional<Instant>> backupSearch = completedFuture(Optional.empty());
 
   LocalReport(JournalGroup journal) {
@@ -83,10 +80,7 @@ final class LocalReport {
         .with("roomBytes", Math.max(0, space.freeBytes() - space.neededBytes()));
   }
 
-  /**
-   * Identifies the journal, because a connected process may belong to another application with its
-   * own journal.
-   */
+  /** Identifies the journal, since a connected process may belong to another application. */
   static String identityOf(JournalGroup journal) {
     return journal.here().configuration().cluster() + "|" + journal.partitions().get(0).name();
   }

@@ -17,9 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/**
- * Collects a {@link LocalReport} from every reachable node. Each report lists further nodes to ask.
- */
+/** Collects a {@link LocalReport} from every reachable node. Reports list further nodes. */
 final class NodeSurvey {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 

@@ -14,10 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Lists the projections by combining their stored offsets with the nodes' reports of running
- * projections.
- */
+/** Lists the projections, from their stored offsets and the nodes' reports. */
 record ProjectionList(RequestScope scope) {
   private static final int READS_AT_ONCE = 32;
 

@@ -36,9 +36,7 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
     return Completions.of(system()).executor();
   }
 
-  /**
-   * Wraps a step that precedes all changes, so that its failure reports that nothing was changed.
-   */
+  /** Wraps a read-only first step, so that its failure reports that nothing was changed. */
   static <T> CompletionStage<T> beforeChange(CompletionStage<T> step) {
     return step.exceptionallyCompose(
         failure ->

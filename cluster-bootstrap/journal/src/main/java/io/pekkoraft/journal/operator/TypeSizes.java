@@ -14,10 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/**
- * Adds up the stored items by entity type. It reads one page at a time, to limit the load on the
- * members.
- */
+/** Adds up the stored items by entity type, one page at a time to limit the load. */
 final class TypeSizes {
   private static final int MAX_TYPES = 1000;
 

@@ -31,9 +31,7 @@ public final class PlacementAgent {
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * If the table cannot be read for this long after startup, its group probably has no majority.
-   */
+  /** If the table is unreadable this long after startup, its group probably has no majority. */
   private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessContext here;

@@ -78,10 +78,6 @@ public record PlacementTable(
     return node != null && node.isRetired();
   }
 
-  /**
-   * Returns the partition's current move, or a move with null source and target if it is not
-   * moving.
-   */
   Move moveOf(String partition) {
     return move != null && move.partition().equals(partition)
         ? move

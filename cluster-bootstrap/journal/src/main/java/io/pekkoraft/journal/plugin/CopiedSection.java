@@ -77,9 +77,7 @@ public final class CopiedSection {
     return Optional.empty();
   }
 
-  /**
-   * Returns the journal settings that the copy overrides, each mapped to its full path in the copy.
-   */
+  /** Maps each journal setting that the copy overrides to its full path in the copy. */
   private static Map<String, String> changes(Config journal, Config copy, String path) {
     Map<String, String> changed = new TreeMap<>();
     journal

@@ -47,9 +47,7 @@ public final class EventConversion {
         : List.of();
   }
 
-  /**
-   * Converts a stored event. As in other journals, the payload is not wrapped in {@code Tagged}.
-   */
+  /** As in other journals, the returned payload is not wrapped in {@code Tagged}. */
   public CompletableFuture<PersistentRepr> toPersistent(String persistenceId, EntityEvent stored) {
     CompletableFuture<PersistentRepr> event =
         payloads

@@ -10,9 +10,7 @@ import scala.concurrent.Promise;
 public final class ScalaFutures {
   private ScalaFutures() {}
 
-  /**
-   * Converts a stage. A failure is unwrapped, so that entities see the real cause in their signals.
-   */
+  /** Converts a stage, and unwraps its failure so that entities see the real cause. */
   public static <T> Future<T> of(CompletionStage<T> stage) {
     Promise<T> promise = Futures.promise();
     var unused =

@@ -37,13 +37,9 @@ import org.apache.pekko.projection.javadsl.ActorHandler;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts a projection, starts it again after each failure or change of its offset, and stops it.
- */
+/** Runs a projection, and restarts it after each failure or change of its offset. */
 public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
-  /**
-   * How often a paused projection checks its stored offset, in case it has missed a resume request.
-   */
+  /** How often a paused projection checks whether it has missed a resume request. */
   private static final Duration PAUSE_CHECK = Duration.ofSeconds(5);
 
   private record Restart() {}

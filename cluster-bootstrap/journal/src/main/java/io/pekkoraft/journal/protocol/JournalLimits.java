@@ -1,9 +1,6 @@
 package io.pekkoraft.journal.protocol;
 
-/**
- * The limits of the journal's format. They affect the results of commands, so they are not
- * configurable.
- */
+/** Format limits. They affect the results of commands, so they are not configurable. */
 public final class JournalLimits {
   /** The first byte of every command, query, result and answer. */
   public static final int VERSION = 1;

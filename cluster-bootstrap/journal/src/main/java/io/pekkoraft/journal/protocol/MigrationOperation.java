@@ -38,9 +38,7 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /**
-   * Stores events, skipping those that the journal already has. They may belong to different ids.
-   */
+  /** Stores events of any ids, skipping those that the journal already has. */
   record ImportEvents(List<StampedEvent> events) implements MigrationOperation {
     public ImportEvents {
       events.forEach(it -> check(it.persistenceId(), it.stamp(), it.event().sequenceNr()));

@@ -60,9 +60,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /**
-   * Asks for an empty page whose {@code last} is the highest stamp that the partition has reached.
-   */
+  /** Asks for an empty page whose {@code last} is the partition's highest stamp. */
   record LastStamp() implements PageQuery {
     @Override
     public void write(FieldOutput out) {

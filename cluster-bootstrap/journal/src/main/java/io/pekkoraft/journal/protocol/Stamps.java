@@ -11,9 +11,7 @@ public final class Stamps {
   /** The cap on the time of day (in the year 2112), which keeps stamps from overflowing. */
   public static final long LATEST_MICROS = 1L << 52;
 
-  /**
-   * Microsecond values below this limit (April 1970) hold the original offsets of imported items.
-   */
+  /** Microsecond values below this limit (April 1970) represent imported offsets. */
   private static final long ORDERINGS = 1L << 43;
 
   private Stamps() {}

@@ -36,10 +36,7 @@ final class EventDecoder {
       CompletableFuture<Object> payload,
       CompletableFuture<Option<Object>> metadata) {}
 
-  /**
-   * Deserializes an event. The stage never fails, because a stream failure would overtake earlier
-   * events.
-   */
+  /** Never fails, because a stream failure would overtake earlier events. */
   CompletionStage<Decoded> decode(String query, StampedEvent stored) {
     CompletableFuture<Object> payload = payloads.deserialize(stored.event().payload());
     var metadata = payloads.deserializeOptional(stored.event().metadata());

@@ -22,9 +22,7 @@ final class JournalPages {
   private final QuerySettings settings;
   private final Executor executor;
 
-  /**
-   * Each partition has its own limit, so that an unavailable partition cannot block all queries.
-   */
+  /** One limit per partition, so that an unavailable partition cannot block all queries. */
   private final Map<JournalClient, ReadSlots> slots = new ConcurrentHashMap<>();
 
   JournalPages(JournalClients clients, QuerySettings settings, Executor executor) {

@@ -6,9 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/**
- * The read position of a merged query in one partition, and the items that it has not emitted yet.
- */
+/** The read position and the buffered items of a merged query in one partition. */
 final class PartitionCursor<T> {
   /** The number of buffered pages. With only one, the partitions could not be read in parallel. */
   private static final int PAGES = 2;

@@ -98,10 +98,7 @@ final class StateChanges {
 
   private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
 
-  /**
-   * Deserializes a state. The stage never fails, because a stream failure would overtake earlier
-   * states.
-   */
+  /** Never fails, because a stream failure would overtake earlier states. */
   private CompletionStage<Decoded> decode(EntityState state) {
     SerializedValue value = state.value();
     return value == null

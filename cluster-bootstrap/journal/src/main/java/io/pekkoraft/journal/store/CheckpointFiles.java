@@ -18,10 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/**
- * A RocksDB checkpoint that serves as a snapshot of a {@link RocksStore}. Closing deletes its
- * files.
- */
+/** A {@link RocksStore} snapshot in the form of a checkpoint. Closing deletes its files. */
 record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
 
   private static final String EXPORT = "export";

@@ -134,10 +134,7 @@ final class CommitDirectories {
     removePending();
   }
 
-  /**
-   * Removes unfinished commits by prefix, because RocksDB adds a suffix while it builds a
-   * checkpoint.
-   */
+  /** Matches by prefix, because RocksDB adds a suffix while it builds a checkpoint. */
   private void removePending() throws IOException {
     for (Path path : list(root)) {
       if (nameOf(path).startsWith(PENDING)) {

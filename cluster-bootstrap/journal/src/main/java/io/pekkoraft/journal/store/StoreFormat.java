@@ -16,10 +16,7 @@ final class StoreFormat {
 
   private StoreFormat() {}
 
-  /**
-   * Writes the format file if it is missing. Otherwise checks that its kind matches and its version
-   * is supported.
-   */
+  /** Writes the format file if it is missing, or else checks its kind and version. */
   static void require(Storage directory, String kind) throws IOException {
     if (!directory.list().contains(FILE)) {
       DurableText.replace(directory, FILE, "version = " + VERSION + "\nkind = " + kind + "\n");
