@@ -46,8 +46,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The structure of the production code of all modules, as {@code ARCHITECTURE.md} describes it. It
- * stands in this module because this one sees all the others.
+ * Checks the structure of all production code against {@code ARCHITECTURE.md}. The test is in this module because it depends on all the others.
  */
 @ArchTag("slow")
 @AnalyzeClasses(
@@ -68,7 +67,7 @@ final class ArchitectureTest {
     "io.pekkoraft.bootstrap..", "io.pekkoraft.server..", "io.pekkoraft.cli.."
   };
 
-  /** The packages that decide, and do nothing else. */
+  /** The packages with pure decision logic. */
   private static final String[] DECISIONS = {
     "io.pekkoraft.rules..",
     "io.pekkoraft.state..",
@@ -151,20 +150,20 @@ final class ArchitectureTest {
           "annotation");
 
   /**
-   * The types for users, with their nested types and their superclasses, which are part of their
+   * The public API types, with their nested types and their superclasses, which are part of their
    * signatures. They cannot move to another package, so references to and from them are exempt from
    * the rules on cycles and layers.
    */
   private static final DescribedPredicate<JavaClass> PUBLIC_API =
       describe("public API types", type -> isPublicApiOrItsSuperclass(outermost(type)));
 
-  /** Annotations and marker interfaces do nothing, so they do not count. */
+  /** Pekko's types, except annotations and marker interfaces, which have no behaviour. */
   private static final DescribedPredicate<JavaClass> PEKKO =
       resideInAPackage("org.apache.pekko..")
           .and(not(resideInAPackage("org.apache.pekko.annotation")))
           .and(not(type(DeadLetterSuppression.class)));
 
-  /** A role is a typed behaviour, and this is all of Pekko that it takes to be one. */
+  /** The only Pekko types that a role needs in order to be a typed behaviour. */
   private static final Set<String> PEKKO_FOR_ROLES =
       Set.of(
           Behavior.class.getName(),
@@ -177,8 +176,8 @@ final class ArchitectureTest {
   private static final Set<String> WAITING =
       Set.of("join", "get", "delayedExecutor", "orTimeout", "completeOnTimeout");
 
-  /** Methods that use the real world, by owner. {@code TimeAndChance} and Pekko replace them. */
-  private static final Map<String, Set<String>> WORLD =
+  /** Methods that use real time, randomness or threads, by declaring class. {@code TimeAndChance} and Pekko replace them. */
+  private static final Map<String, Set<String>> NONDETERMINISTIC =
       Map.ofEntries(
           entry("java.lang.System", Set.of("nanoTime", "currentTimeMillis")),
           entry("java.lang.Thread", Set.of("<init>", "sleep", "start", "onSpinWait")),
@@ -247,7 +246,7 @@ final class ArchitectureTest {
   }
 
   @ArchTest
-  static final ArchRule nothing_below_knows_the_server_or_the_tools =
+  static final ArchRule the_library_does_not_depend_on_the_server_or_the_tools =
       noClasses()
           .that()
           .resideOutsideOfPackages(SERVER_AND_TOOLS)
@@ -264,9 +263,9 @@ final class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage(TESTKIT);
 
-  /** So that it can test any implementation of Pekko's interface. */
+  /** The contract tests must work with any implementation of Pekko's lease interface. */
   @ArchTest
-  static final ArchRule the_contract_of_leases_knows_no_implementation =
+  static final ArchRule the_lease_contract_depends_on_no_implementation =
       noClasses()
           .that()
           .resideInAPackage(LEASE_CONTRACT)
@@ -279,14 +278,14 @@ final class ArchitectureTest {
   // Public and internal types.
 
   @ArchTest
-  static final ArchRule no_public_type_stands_in_an_internal_package =
+  static final ArchRule no_public_api_type_is_in_an_internal_package =
       noClasses()
           .that(describe("are public API types", ArchitectureTest::isPublicApi))
           .should(
               be(describe("in an @InternalApi package", ArchitectureTest::isInInternalPackage)));
 
   @ArchTest
-  static final ArchRule every_accessible_class_of_a_public_package_says_whether_it_is_for_users =
+  static final ArchRule every_public_class_of_a_public_package_is_marked_stable_or_internal =
       classes()
           .that()
           .arePublic()
@@ -311,7 +310,7 @@ final class ArchitectureTest {
           .should(be(PUBLIC_API));
 
   @ArchTest
-  static void no_two_internal_classes_have_one_name(JavaClasses classes) {
+  static void no_two_internal_classes_have_the_same_name(JavaClasses classes) {
     Map<String, List<String>> byName =
         classes.stream()
             .filter(type -> type.isTopLevelClass() && !isPublicApi(type))
@@ -321,7 +320,7 @@ final class ArchitectureTest {
   }
 
   @ArchTest
-  static final ArchRule every_package_says_where_null_is_allowed =
+  static final ArchRule every_package_is_null_marked =
       classes()
           .should(
               be(
@@ -348,10 +347,10 @@ final class ArchitectureTest {
     return element.getEnclosingClass().map(ArchitectureTest::outermost).orElse(element);
   }
 
-  // What lets the code run on virtual time, and repeat a run from its seed.
+  // Rules that let the code run on virtual time, and reproduce a run from its seed.
 
   @ArchTest
-  static final ArchRule decisions_know_no_actor =
+  static final ArchRule decision_logic_does_not_depend_on_pekko =
       noClasses().that().resideInAnyPackage(DECISIONS).should().dependOnClassesThat(PEKKO);
 
   @ArchTest
@@ -390,9 +389,9 @@ final class ArchitectureTest {
           .accessTargetWhere(
               describe(
                   "reads a clock, draws random numbers, starts a thread or blocks",
-                  ArchitectureTest::isWorld));
+                  ArchitectureTest::isNondeterministic));
 
-  /** Each JVM iterates over these in an order of its own: a seed would not repeat its run. */
+  /** The iteration order of these collections differs between JVM runs, so a seed would not reproduce a run. */
   @ArchTest
   static final ArchRule simulated_code_has_no_collections_in_random_order =
       noClasses()
@@ -405,9 +404,9 @@ final class ArchitectureTest {
               describe(
                   "makes an immutable set or map of a collection", ArchitectureTest::isShuffle));
 
-  private static boolean isWorld(JavaAccess<?> access) {
+  private static boolean isNondeterministic(JavaAccess<?> access) {
     AccessTarget target = access.getTarget();
-    return WORLD.getOrDefault(target.getOwner().getName(), Set.of()).contains(target.getName());
+    return NONDETERMINISTIC.getOrDefault(target.getOwner().getName(), Set.of()).contains(target.getName());
   }
 
   private static boolean isShuffle(JavaAccess<?> access) {
@@ -418,7 +417,7 @@ final class ArchitectureTest {
   // Optional libraries, which an application with embedded groups may lack.
 
   @ArchTest
-  static final ArchRule the_runnable_node_alone_serves_http =
+  static final ArchRule only_the_server_and_the_tools_need_pekko_http =
       noClasses()
           .that()
           .resideOutsideOfPackages(SERVER_AND_TOOLS)
@@ -477,9 +476,9 @@ final class ArchitectureTest {
 
   // Safety.
 
-  /** A configuration on its way to another one takes two majorities to decide anything. */
+  /** A joint configuration needs two majorities, so code that counted the voters itself would be wrong. */
   @ArchTest
-  static final ArchRule configurations_are_asked_and_not_counted =
+  static final ArchRule only_configuration_computes_majorities =
       noClasses()
           .that()
           .resideOutsideOfPackages("io.pekkoraft.layout..", TESTKIT)

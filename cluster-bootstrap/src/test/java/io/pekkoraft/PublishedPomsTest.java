@@ -53,7 +53,7 @@ class PublishedPomsTest {
     return modules;
   }
 
-  /** Returns the artifacts that Maven gives a project which depends on this one of ours. */
+  /** Returns the transitive dependencies that a project gets by depending on this artifact. */
   private static Set<String> brought(String artifact) throws Exception {
     String directory =
         modules().getOrDefault(artifact, POMS + "/" + artifact.substring("pekko-raft-".length()));
@@ -109,7 +109,7 @@ class PublishedPomsTest {
         "licenses",
         "developers"
       })
-  void both_parents_say_the_same(String element) throws Exception {
+  void both_parent_poms_have_the_same_value(String element) throws Exception {
     assertThat(select(POMS, "/project/" + element))
         .isNotEmpty()
         .isEqualTo(select(ROOT, "/project/" + element));
@@ -136,7 +136,7 @@ class PublishedPomsTest {
         .noneMatch(name -> name.matches(".*(server|picocli|http|logback).*"));
   }
 
-  /** RocksDB, for one, would add 92 MB to these projects and to the archive of the server. */
+  /** RocksDB, for example, would add 92 MB to existing projects and to the server's archive. */
   @Test
   void the_released_artifact_brings_all_our_classes_and_no_new_library() throws Exception {
     assertThat(brought("pekko-raft-cluster-bootstrap"))
@@ -145,7 +145,7 @@ class PublishedPomsTest {
         .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
   }
 
-  /** Maven keeps the exclusions of whichever way to a jar it meets first. */
+  /** If several dependency paths lead to a jar, Maven applies the exclusions of the first path. */
   @ParameterizedTest
   @CsvSource({"server, server-app", "journal, journal-plugin"})
   void a_starter_itself_names_the_libraries_that_the_released_artifact_excludes(

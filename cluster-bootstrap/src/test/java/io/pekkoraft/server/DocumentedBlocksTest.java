@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the documentation quotes or points to is in the project. */
+/** Checks that the code, commands and links in the documentation exist in the project. */
 class DocumentedBlocksTest {
   private static final Path PROJECT = Path.of("..");
   private static final Pattern LAYOUT =
@@ -60,7 +60,7 @@ class DocumentedBlocksTest {
     return LAYOUT.matcher(text).replaceAll("");
   }
 
-  /** What the pattern finds on any page is, but for layout and comments, in one of those files. */
+  /** Asserts that every match of the pattern in the documentation occurs in one of the given files, ignoring whitespace and comments. */
   private static void assertQuoted(String pattern, String... partsOfPaths) throws IOException {
     List<String> sources =
         Stream.of(partsOfPaths)
@@ -85,21 +85,21 @@ class DocumentedBlocksTest {
   }
 
   @Test
-  void dependencies_are_those_of_projects_that_are_built() throws IOException {
+  void documented_dependencies_come_from_projects_that_are_built() throws IOException {
     assertQuoted("(?s)<dependency>.*?</dependency>", "/examples/", "/src/it/");
   }
 
   @Test
-  void scala_and_the_lines_for_sbt_and_gradle_are_those_of_example_projects() throws IOException {
+  void scala_sbt_and_gradle_blocks_come_from_example_projects() throws IOException {
     assertQuoted("(?s)```(?:scala|kotlin)\n(.*?)```", "/examples/");
   }
 
   @Test
-  void the_header_of_a_backup_is_one_that_is_read() throws IOException {
+  void the_documented_backup_header_is_covered_by_a_test() throws IOException {
     assertQuoted("```\n(pekko-raft backup, [^`]*)```", "/BackupFileTest.java");
   }
 
-  /** Maven is content with a profile, a test or a property that does not exist. */
+  /** Maven does not fail on a profile, test or property that does not exist. */
   @Test
   void maven_commands_name_profiles_tests_and_properties_that_exist() throws IOException {
     assertThat(onAllPages("[ `]-P(\\w+)"))
@@ -123,7 +123,7 @@ class DocumentedBlocksTest {
     List<Page> pages = new ArrayList<>(Page.all());
     pages.add(Page.of("CHANGELOG.md"));
     for (Page page : pages) {
-      // In a block of Scala, Type[A](b) is no link.
+      // In a Scala block, Type[A](b) looks like a Markdown link.
       Page prose = new Page(page.name(), page.text().replaceAll("(?ms)^```scala\n.*?^```", ""));
       for (String link : prose.find("]\\((?!https?:)([^)]+)\\)")) {
         String[] parts = link.split("#", -1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Settings, variables, classes and commands in the documentation are those of this build. */
+/** Checks that the settings, variables, classes and commands in the documentation exist in this build. */
 class DocumentedNamesTest {
   private static final CommandLine RAFT = new CommandLine(new RaftCommand());
   private static final Config PACKAGED = ConfigFactory.defaultReference();
@@ -30,7 +30,7 @@ class DocumentedNamesTest {
           "pekko\\.(actor\\.(serializers|serialization-bindings)|management\\.health-checks)\\..*"
               + "|pekko\\.actor\\.deployment\\.\"/[^\"]+\"\\.mailbox");
 
-  /** For a configuration that says nothing of it. */
+  /** Fallbacks for the required settings and variables that a documented configuration omits. */
   private static final Config NODE =
       ConfigFactory.parseString(
           """
@@ -42,7 +42,7 @@ class DocumentedNamesTest {
     return Page.all();
   }
 
-  /** The files of the carts have settings of further libraries, and the sample's tests run them. */
+  /** Returns the HOCON blocks, except those of the carts example, which configure other libraries and have their own tests. */
   static Stream<Arguments> configurations() throws IOException {
     return Page.all().stream()
         .map(
@@ -55,7 +55,7 @@ class DocumentedNamesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("configurations")
-  void each_configuration_has_keys_that_there_are_and_values_that_a_node_takes(
+  void each_configuration_has_known_keys_and_valid_values(
       Page page, String configuration) {
     Config given = ConfigFactory.parseString(configuration).resolveWith(NODE);
     assertThat(given.entrySet())
@@ -68,7 +68,7 @@ class DocumentedNamesTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void each_name_that_the_text_has_is_one(Page page) throws ClassNotFoundException {
+  void each_documented_setting_variable_and_class_exists(Page page) throws ClassNotFoundException {
     assertThat(page.find("\\bpekko-raft(?:\\.[a-z]+(?:-[a-z]+)*)+\\b")).allMatch(PACKAGED::hasPath);
     assertThat(page.find("\\bPEKKO_RAFT_\\w+")).allMatch(Environment::isKnown);
     for (String name : page.find("\\bio(?:\\.\\w+)+\\.[A-Z]\\w+")) {
@@ -78,7 +78,7 @@ class DocumentedNamesTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void each_command_has_the_options_that_its_script_explains(Page page) throws IOException {
+  void each_documented_option_appears_in_the_help_of_its_command(Page page) throws IOException {
     for (String command : page.find("(?:\\bbin/| -- (?=raft ))(\\w[-\\w]*(?: [^`#|\\n]*)?)")) {
       List<String> words = List.of(command.strip().split(" "));
       String help = words.get(0).equals("raft") ? helpOfRaft(words) : helpOfScript(words.get(0));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * {@code docs/configuration.md} is generated from the configuration files. {@code
- * -Draft.docs=write} writes it again.
+ * -Draft.docs=write} regenerates it.
  */
 class DocumentedSettingsTest {
   private static final Path PAGE = Path.of("../docs/configuration.md");
@@ -48,7 +48,7 @@ class DocumentedSettingsTest {
   }
 
   @Test
-  void the_page_says_what_the_configuration_files_say() throws IOException {
+  void the_page_matches_the_configuration_files() throws IOException {
     String expected = INTRODUCTION + generate().markdown();
     if ("write".equals(System.getProperty("raft.docs"))) {
       Files.writeString(PAGE, expected);

@@ -2,7 +2,7 @@ package io.pekkoraft.bootstrap;
 
 import io.pekkoraft.server.Server;
 
-/** The main class of the runnable node. See {@link Server}. */
+/** The main class of the server. See {@link Server}. */
 public final class Main {
   private Main() {}
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Moves data into or out of the replicated journal. See docs/journal-migration.md.")
 public final class MigrateJournal implements Callable<Integer> {
-  private static final Duration READY = Duration.ofMinutes(10);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
   private static final long PRINT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final String WITHOUT_LEASE =
       """
@@ -176,7 +176,7 @@ public final class MigrateJournal implements Callable<Integer> {
     }
   }
 
-  /** Pekko 1.x may never end if a TLS handshake of its remoting is under way. */
+  /** Terminates the system with a timeout, because Pekko 1.x can hang if a TLS handshake of its remoting is in progress. */
   private static void end(ActorSystem<?> system) {
     long limitMillis = CoordinatedShutdown.get(system).totalTimeout().toMillis();
     system.terminate();
@@ -185,7 +185,7 @@ public final class MigrateJournal implements Callable<Integer> {
         .join();
   }
 
-  /** Otherwise Pekko may end the process with an exit code of its own, which is 0 by default. */
+  /** Disables {@code exit-jvm}, so that Pekko cannot end the process with its own exit code, which is 0 by default. */
   private static Config withoutExit(Config config) {
     String shutdown = "pekko.coordinated-shutdown.";
     ConfigValue off = ConfigValueFactory.fromAnyRef(false);
@@ -222,7 +222,7 @@ public final class MigrateJournal implements Callable<Integer> {
     JournalMigration migration = migration(system);
     out.println("Waiting for the members of the replicated journal.");
     try {
-      replicated.whenReady(READY).toCompletableFuture().join();
+      replicated.whenReady(READY_TIMEOUT).toCompletableFuture().join();
     } catch (CompletionException notReady) {
       throw OperatorException.failed("the journal is not ready. " + notReady.getMessage());
     }

@@ -88,7 +88,7 @@ public final class RaftCommand {
 
   public static void main(String[] arguments) {
     if (arguments.length > 0 && arguments[0].equals("server")) {
-      // The node has its own logging and exit codes.
+      // The server has its own logging and exit codes.
       Server.main(Arrays.copyOfRange(arguments, 1, arguments.length));
     } else {
       Launcher.exit(new RaftCommand(), arguments);

@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the configuration file, and refuses one that is not UTF-8. Typesafe Config would put
- * replacement characters in, and so silently change the name of a directory.
+ * Reads the configuration file, and rejects it unless it is UTF-8. Typesafe Config would substitute replacement characters, which could silently change the name of a directory.
  */
 public final class ConfigurationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
@@ -36,7 +35,7 @@ public final class ConfigurationFile {
   private ConfigurationFile() {}
 
   /**
-   * @throws OperatorException if the file, or one that it includes, is not there or no UTF-8
+   * @throws OperatorException if the file or an included file is missing or not UTF-8
    */
   public static Config read(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
@@ -69,7 +68,7 @@ public final class ConfigurationFile {
     }
   }
 
-  /** Also of a file that is no configuration at all: it may be a key, given by mistake. */
+  /** Returns whether the text around a syntax error may be secret. A file that does not look like a configuration counts as secret, because it may be a key file given by mistake. */
   private static boolean mayHoldSecret(ConfigOrigin at) {
     try {
       String text = new String(Files.readAllBytes(Path.of(at.filename())), UTF_8);
@@ -85,7 +84,7 @@ public final class ConfigurationFile {
 
   /**
    * Warns of top-level keys that no library knows. They may be there for substitutions, but more
-   * often a closing brace stands too early.
+   * often the cause is a misplaced closing brace.
    */
   static void warnOfUnknownSections(Config file) {
     Set<String> unknown = new TreeSet<>(file.root().keySet());
@@ -98,7 +97,7 @@ public final class ConfigurationFile {
     }
   }
 
-  /** What is made of two files has no URL, and a "file name" that names both. */
+  /** Collects the files that the values come from. Uses the origin's URL, because the file name of a merged value lists several files. */
   private static void collectFiles(ConfigValue value, Set<Path> files) {
     URL url = value.origin().url();
     if (url != null && "file".equals(url.getProtocol())) {

@@ -25,8 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the runnable node's configuration: system properties over environment over file over what
- * is packaged. Each mistake ends in one {@link OperatorException} that names the key.
+ * Reads the server's configuration from these sources, in order of precedence: system properties, environment, file, packaged defaults. An invalid setting causes an {@link OperatorException} that names the key.
  */
 final class ConfigurationLoader {
   private static final String NODE = "pekko-raft.node.";
@@ -58,7 +57,7 @@ final class ConfigurationLoader {
   }
 
   /**
-   * @param given what stands before all that is packaged
+   * @param given settings that override the packaged defaults
    */
   static ServerConfiguration load(Config given) {
     try {
@@ -82,7 +81,7 @@ final class ConfigurationLoader {
     for (String key : List.of("id", "data-dir", "cluster", "group", "members")) {
       requireSet(NODE + key);
     }
-    // The library's own refusal would advise a client.
+    // An unlisted id is rejected below. The library's own error would suggest running as a client.
     NodeConfiguration node =
         NodeConfiguration.of(
             config.withValue(NODE + "unlisted", ConfigValueFactory.fromAnyRef("client")));
@@ -236,7 +235,7 @@ final class ConfigurationLoader {
         || keptFor.compareTo(Duration.ofDays(365)) > 0) {
       throw OperatorException.configuration(is + ", must be from 1 second to 365 days");
     }
-    // Earlier releases have accepted any timeout with the default.
+    // The default is exempt, because earlier releases accepted it with any timeout.
     if (keptFor.compareTo(requestTimeout) < 0 && !keptFor.equals(KeySettings.DEFAULT_KEPT_FOR)) {
       throw OperatorException.configuration(
           "%s, so a key could expire before its write is answered. It must be at least %s, which is %s."
@@ -249,7 +248,7 @@ final class ConfigurationLoader {
     Map<String, Object> own =
         Map.of(
             "pekko.remote.artery.canonical.hostname",
-            bracketed(self.host()), // as it stands in the addresses that the others use
+            bracketed(self.host()), // must match the address that the other members use
             "pekko.remote.artery.canonical.port",
             self.port(),
             "pekko.remote.artery.bind.hostname",

@@ -44,7 +44,7 @@ final class Environment {
           Map.entry("PEKKO_RAFT_HTTP_KEY", "http.tls.key"),
           Map.entry("PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES", "http.tls.client-authorities"));
 
-  /** Read elsewhere, most of them by the tools, which may have the environment of a node. */
+  /** Known variables that map to no single setting. Most are for the tools, which may share a server's environment. */
   private static final Set<String> OTHERS =
       Set.of(
           FILE,
@@ -57,13 +57,13 @@ final class Environment {
           "PEKKO_RAFT_TOOL_CERTIFICATE",
           "PEKKO_RAFT_TOOL_KEY");
 
-  /** What Kubernetes sets in each container for a service named pekko-raft, or pekko-raft-http. */
-  private static final Pattern OF_KUBERNETES =
+  /** The variables that Kubernetes injects for a service such as pekko-raft or pekko-raft-http. */
+  private static final Pattern KUBERNETES_VARIABLE =
       Pattern.compile("PEKKO_RAFT_(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_.*)?)");
 
   private Environment() {}
 
-  /** The variable that stands behind a key of ours, or an empty text. */
+  /** Returns the variable that overrides a setting, or an empty string if there is none. */
   static String variableOf(String path) {
     if (path.equals(PREFIX + "members")) {
       return MEMBERS;
@@ -83,7 +83,7 @@ final class Environment {
     Config config = ConfigFactory.empty("environment");
     for (Map.Entry<String, String> entry : KEYS.entrySet()) {
       String value = value(variables, entry.getKey());
-      if (value != null && !value.startsWith("tcp://")) { // which is Kubernetes' and no port
+      if (value != null && !value.startsWith("tcp://")) { // Kubernetes injects such URLs
         config =
             config.withValue(
                 PREFIX + entry.getValue(),
@@ -101,8 +101,7 @@ final class Environment {
   }
 
   /**
-   * A variable as it is meant. Files of variables, as Docker and systemd read them, may leave the
-   * quotes and blanks around a value; a file or directory that is really called so is taken.
+   * Returns a variable's value without surrounding quotes and whitespace, which the environment files of Docker and systemd may leave in place. A value that is the exact name of an existing file is returned unchanged.
    */
   static @Nullable String value(Map<String, String> variables, String name) {
     String given = variables.get(name);
@@ -121,9 +120,9 @@ final class Environment {
     return KEYS.containsKey(name) || OTHERS.contains(name);
   }
 
-  /** A misspelt variable would be ignored, and the node take another directory, say. */
+  /** Rejects a likely misspelling. Ignoring it could, for example, make the node use the wrong data directory. */
   private static void requireKnown(String name) {
-    if (isKnown(name) || !name.startsWith("PEKKO_RAFT_") || OF_KUBERNETES.matcher(name).matches()) {
+    if (isKnown(name) || !name.startsWith("PEKKO_RAFT_") || KUBERNETES_VARIABLE.matcher(name).matches()) {
       return;
     }
     List<String> known = Stream.concat(KEYS.keySet().stream(), OTHERS.stream()).sorted().toList();
@@ -137,8 +136,7 @@ final class Environment {
   }
 
   /**
-   * {@code id@host:port}, then {@code /http-port} or not, then {@code /witness} of one that is one;
-   * with commas between them.
+   * Parses a comma-separated list of {@code id@host:port[/http-port][/witness]}.
    */
   private static List<Map<String, Object>> members(String text) {
     List<Map<String, Object>> members = new ArrayList<>();

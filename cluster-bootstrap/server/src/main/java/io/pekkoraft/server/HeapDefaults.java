@@ -7,14 +7,14 @@ import io.pekkoraft.server.http.limits.HeapShares;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Fits the packaged defaults to the size of the heap. The node's own file wins. */
+/** Scales the packaged defaults to the heap size. The user's configuration overrides them. */
 final class HeapDefaults {
   private static final String LOG = "pekko-raft.retained-log-bytes";
   private static final String CONNECTIONS = "pekko.http.server.max-connections";
 
   private HeapDefaults() {}
 
-  /** The settings that differ from the packaged ones. */
+  /** Returns the settings that differ from the packaged defaults. */
   static Config of(HeapShares shares) {
     Config packaged =
         ConfigFactory.parseResources("pekko-raft-node.conf")

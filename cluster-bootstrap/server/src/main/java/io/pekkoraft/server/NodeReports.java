@@ -13,11 +13,11 @@ import io.pekkoraft.server.kv.ServerState;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Connects the limits and the data of the runnable node to its reports. */
+/** Adds the server's limits and data size to its reports. The limits are entries of {@code Explanation.queues}, so they reach other members, including those of 0.2.0, without a new message type. */
 final class NodeReports {
   private NodeReports() {}
 
-  /** Makes the limits show in {@code why} and the metrics, and returns the node's status page. */
+  /** Publishes the limits in {@code why} and the metrics, and returns the server's status page. */
   static StatusPage install(
       ActorSystem<?> system,
       ServerConfiguration configuration,

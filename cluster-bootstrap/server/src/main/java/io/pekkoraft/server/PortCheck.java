@@ -8,14 +8,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 
-/** Checks that a port is free, before anything is started that would fail halfway without it. */
+/** Checks in advance that a port is free, so that startup does not fail halfway. */
 public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * @param what what the port is for, as the message should call it
-   * @param key where it is configured
-   * @throws OperatorException if it is in use, or the host is not one of this machine
+   * @param what the name of the listener, for the error message
+   * @param key the setting that configures the port
+   * @throws OperatorException if the port is in use, or the host is not a local address
    */
   static void require(String what, String key, String host, int port) {
     try {
@@ -42,7 +42,7 @@ public final class PortCheck {
     }
   }
 
-  /** True if somebody listens there, or nobody may. */
+  /** Returns whether the port is in use, or binding to it is not permitted. */
   public static boolean isTaken(String host, int port) throws IOException {
     try {
       listen(host, port);

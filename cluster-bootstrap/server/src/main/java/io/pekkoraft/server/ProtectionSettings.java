@@ -55,7 +55,7 @@ final class ProtectionSettings {
   }
 
   /**
-   * Refuses an empty variable or system property that switches off what another source sets.
+   * Rejects an empty variable or system property that would disable a protection configured elsewhere.
    *
    * @param sources the environment and the file, not resolved
    */
@@ -82,7 +82,7 @@ final class ProtectionSettings {
     }
   }
 
-  /** Refuses one of these settings in a wrong block, unless the right block has it too. */
+  /** Rejects a protection setting in the wrong block, unless it is also set in the right block. */
   static void refuseMisplaced(Config all) {
     for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
       String path = HTTP + "." + key;

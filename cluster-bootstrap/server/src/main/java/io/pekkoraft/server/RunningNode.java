@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A running server: a {@link RaftMember} with a key-value store and structures, behind HTTP.
  *
- * <p>HTTP answers from the start; until the group is formed it says what is missing.
+ * <p>HTTP is served from the start. Until the group has formed, the responses explain the delay.
  */
 final class RunningNode implements ServedNode {
   private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
@@ -80,11 +80,10 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Starts a node; returns once it serves HTTP, formed or not.
+   * Starts a node, and returns once it serves HTTP, even if the group has not formed yet.
    *
-   * @param onFailure told at most once, by any thread, if the node finds later that it cannot take
-   *     part
-   * @throws OperatorException if it cannot be started as it is configured
+   * @param onFailure called at most once, on any thread, if the node later becomes unable to take part in the group
+   * @throws OperatorException if the node cannot start with this configuration
    */
   static RunningNode start(
       ServerConfiguration configuration, Consumer<OperatorException> onFailure) {
@@ -99,7 +98,7 @@ final class RunningNode implements ServedNode {
         ActorSystem.create(
             Behaviors.empty(),
             ServerConfiguration.SYSTEM,
-            BootstrapSetup.create(configuration.all()).and(endsWith(onFailure)));
+            BootstrapSetup.create(configuration.all()).and(laterFailureObserver(onFailure)));
     try {
       PrometheusMeterRegistry metrics = metrics(system);
       ServerState state = new ServerState();
@@ -124,30 +123,29 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * The member tells once that it cannot do something any more. If that was applying commands, its
-   * process goes on; and ends all the same if the member fails later.
+   * Returns an observer that reports a fatal failure after the member has stopped applying commands. The member's own callback fires only once, and has by then been used for the non-fatal stop.
    */
-  private static NodeObservers endsWith(Consumer<OperatorException> onFailure) {
+  private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(
         (group, self) ->
             new NodeObserver() {
-              private boolean told;
+              private boolean hasReported;
 
               @Override
               public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
-                told |= cause != null;
+                hasReported |= cause != null;
               }
 
               @Override
               public void failed(String reason, Throwable cause) {
-                if (told) {
+                if (hasReported) {
                   onFailure.accept(OperatorException.failed("the node takes no part: " + reason));
                 }
               }
             });
   }
 
-  @SuppressWarnings("resource") // as long as the process: there is one node in it
+  @SuppressWarnings("resource") // the metrics live as long as the process
   private static PrometheusMeterRegistry metrics(ActorSystem<?> system) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     RaftMetrics.bind(system, registry);
@@ -218,8 +216,7 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Stops serving, and ends the actor system, which lets go of the data directory. Returns when
-   * that is done.
+   * Stops serving and terminates the actor system, which releases the data directory. Blocks until the shutdown is complete.
    */
   public void stop() {
     try {
@@ -234,7 +231,7 @@ final class RunningNode implements ServedNode {
     }
   }
 
-  /** Where HTTP is served; useful if any free port was asked for. */
+  /** Returns the bound HTTP port, which is useful if port 0 was configured. */
   public int httpPort() {
     return httpPort;
   }

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one node as a process, until it is told to stop (SIGTERM, Ctrl-C): exit code 0. Otherwise it
- * ends with the code of its {@link OperatorException} and one message on standard error, or 1 if
- * something unexpected happened.
+ * Runs the server process. The exit code is 0 after a requested stop (SIGTERM, Ctrl-C), and 1 after an unexpected error. After an {@link OperatorException}, the process prints its message to standard error and exits with its code.
  */
 public final class Server {
   private static final String LOGGING = "logback.configurationFile";
@@ -45,17 +43,17 @@ public final class Server {
       logVersion();
       ServerConfiguration configuration =
           ConfigurationLoader.load(file(options, System.getenv()), System.getenv());
-      RunningNode node = RunningNode.start(configuration, this::complain);
+      RunningNode node = RunningNode.start(configuration, this::reportFailure);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
       if (configuration.stopWhenStdinEnds()) {
         stopAtEndOf(System.in);
       }
       return ended.join();
     } catch (OperatorException wrong) {
-      complain(wrong);
+      reportFailure(wrong);
       return ended.join();
     } catch (RuntimeException | Error unexpected) {
-      // Also of an Error: what runs already would keep the process alive, and doing nothing.
+      // Errors are caught too, or threads that have started would keep a useless process alive.
       unexpected.printStackTrace();
       return UNEXPECTED;
     }
@@ -90,7 +88,7 @@ public final class Server {
     }
   }
 
-  private void complain(OperatorException wrong) {
+  private void reportFailure(OperatorException wrong) {
     print(System.err, "pekko-raft: " + wrong.getMessage() + "\n");
     ended.complete(wrong.exitCode());
   }
@@ -102,7 +100,7 @@ public final class Server {
               try {
                 input.transferTo(OutputStream.nullOutputStream());
               } catch (IOException gone) {
-                // As good as its end.
+                // A read error counts as the end of the input.
               }
               ended.complete(0);
             },
@@ -112,8 +110,7 @@ public final class Server {
   }
 
   /**
-   * The last thing that runs. A signal would end the process with a code of its own: stopping when
-   * told to is no error.
+   * The shutdown hook. Halts the JVM explicitly, because a signal would otherwise give a non-zero exit code for a requested stop.
    */
   private void stop(RunningNode node) {
     node.stop();

@@ -58,9 +58,9 @@ public final class ServerCommand {
   }
 
   /**
-   * Returns the options, or null after printing the help or the version that they ask for.
+   * Returns the options, or null after handling {@code --help} or {@code --version}.
    *
-   * @throws OperatorException if they are wrong
+   * @throws OperatorException if the arguments are invalid
    */
   static @Nullable ServerCommand parse(String[] arguments) {
     ServerCommand options = new ServerCommand();

@@ -11,14 +11,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * All that the runnable node is configured with, checked. {@code reference.conf} explains each key.
+ * The server's validated configuration. {@code reference.conf} explains each key.
  *
- * @param node what every process of pekko-raft is configured with
+ * @param node the settings common to all pekko-raft processes
  * @param self this node, with host and port
- * @param group the group that it hosts
- * @param dataDirectory where it keeps what it must not forget
- * @param httpAddresses where members serve HTTP, as {@code host:port}, as far as configured
- * @param bindHost where it listens for the other nodes
+ * @param group the name of the server's group
+ * @param httpAddresses the configured HTTP addresses of the members, as {@code host:port}
+ * @param bindHost the address on which the server listens for other nodes
  * @param all the whole configuration, for the actor system
  */
 record ServerConfiguration(
@@ -34,14 +33,14 @@ record ServerConfiguration(
     boolean stopWhenStdinEnds,
     Config all) {
 
-  /** The name that every node's actor system has: it is part of the members' addresses. */
+  /** The name of every server's actor system. It is part of the members' addresses. */
   static final String SYSTEM = "pekko-raft";
 
   /**
-   * Where and how HTTP is served.
+   * The HTTP settings.
    *
-   * @param port 0 for any free one
-   * @param changeMembers whether the machine itself may ask for other members
+   * @param port 0 for any free port
+   * @param changeMembers whether administrators may change the members over HTTP
    */
   record Http(
       String host,

@@ -1,6 +1,5 @@
 /**
- * The runnable node: one group with keys and values behind HTTP, as a process. Start at {@link
- * io.pekkoraft.server.Server}; the groups themselves are {@link io.pekkoraft.cluster}'s.
+ * The server: a process that serves one group's keys and values over HTTP. Start at {@link io.pekkoraft.server.Server}. The group itself is run by {@link io.pekkoraft.cluster}.
  */
 @InternalApi
 @NullMarked

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands that inspect and change a group, given the address of the follower b. */
+/** Tests the commands that inspect and change a group. They are given the address of the follower b. */
 @Tag("slow")
 class GroupCommandsTest {
   private final MockNodes nodes = new MockNodes("a", "b", "c");
@@ -128,7 +128,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void a_refusal_is_not_done_unless_an_earlier_attempt_may_take_effect() {
+  void a_refusal_is_reported_as_not_done_unless_an_earlier_attempt_may_take_effect() {
     nodes.on("DELETE /members/c", problem(503, "NoLiveMajority", "no"));
     assertThat(raft("remove c").endsWith(1).out()).isEqualTo("not done: because\n");
 
@@ -158,7 +158,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void json_is_one_object_with_stable_names_and_so_is_a_failure() {
+  void results_and_failures_are_one_json_object_with_stable_field_names() {
     nodes.on("POST /snapshot", "200 {'index':9}");
     assertThat(raft("snapshot --json").done())
         .isEqualTo("{\"snapshots\":[{\"error\":\"\",\"id\":\"b\",\"index\":9}]}\n");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On whom {@code bin/load} looks for the keys; the nodes are stand-ins. */
+/** Tests on which nodes {@code bin/load} verifies the keys, using stub HTTP servers. */
 @Tag("slow")
 class LoadFileTest {
   private static final String MEMBERS = "[{\"id\":\"b\"},{\"id\":\"w\"}]";
@@ -35,7 +35,7 @@ class LoadFileTest {
   }
 
   @Test
-  void nobody_but_the_members_with_data_has_to_have_the_keys() throws Exception {
+  void keys_are_not_verified_on_witnesses_or_removed_nodes() throws Exception {
     int removed = serve("a", FOLLOWS, "[{\"id\":\"a\"},{\"id\":\"b\"}]", 503, "");
     int leader = serve("b", "\"role\":\"LEADER\"", MEMBERS, 200, "key\tbGluZSAx\n");
     int witness = serve("w", FOLLOWS + ",\"witness\":true", MEMBERS, 503, "");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code bin/run-cluster} refuses before it does anything. */
+/** Tests the checks that {@code bin/run-cluster} makes before it starts or deletes anything. */
 @Tag("slow")
 class LocalClusterTest {
   private static final int WRONG_USE = 2;
@@ -24,7 +24,7 @@ class LocalClusterTest {
   @TempDir Path data;
 
   @Test
-  void nothing_is_wiped_while_somebody_has_one_of_the_directories() throws Exception {
+  void nothing_is_wiped_while_a_data_directory_is_in_use() throws Exception {
     for (String id : List.of("a", "b")) {
       Files.writeString(Files.createDirectory(data.resolve(id)).resolve("IDENTITY"), id);
     }
@@ -37,7 +37,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void nothing_is_started_on_a_port_that_somebody_has() throws Exception {
+  void nothing_is_started_if_a_port_is_in_use() throws Exception {
     int free = FreePorts.take();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(refusal(taken.getLocalPort(), free))

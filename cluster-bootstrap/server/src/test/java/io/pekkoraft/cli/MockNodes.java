@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** HTTP servers that answer as the nodes of the previous release do, or as a test tells them. */
+/** Mock HTTP servers that behave like nodes of an older release, unless a test overrides their responses. */
 final class MockNodes implements AutoCloseable {
-  /** An answer that closes the connection instead. */
+  /** Makes the mock close the connection without responding. */
   static final String HANG_UP = "hang up";
 
-  /** An answer that does not come before the test ends. */
+  /** Makes the mock block until the test ends. */
   static final String FREEZE = "freeze";
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -58,10 +58,10 @@ final class MockNodes implements AutoCloseable {
   }
 
   /**
-   * Sets the answers to a route, of which the last is repeated.
+   * Sets the sequence of responses for a route. The last response is repeated.
    *
    * @param route like {@code a GET /status}, or without the id for all nodes
-   * @param next each a status, a blank and a body, in which single quotes stand for double ones
+   * @param next responses of the form {@code STATUS BODY}; single quotes become double quotes
    */
   void on(String route, String... next) {
     answers.put(route, new ConcurrentLinkedQueue<>(List.of(next)));
@@ -71,7 +71,7 @@ final class MockNodes implements AutoCloseable {
     return "%d {'outcome':'%s','done':'%s','detail':'because'}".formatted(status, outcome, done);
   }
 
-  /** Returns the requests that begin like this. */
+  /** Returns the received requests whose request line has this prefix. */
   List<Request> requests(String start) {
     return requests.stream().filter(request -> request.line().startsWith(start)).toList();
   }
@@ -120,7 +120,7 @@ final class MockNodes implements AutoCloseable {
   }
 
   /**
-   * @param more further fields, each after a comma
+   * @param more additional JSON fields, each preceded by a comma
    */
   String status(String id, String more) {
     return "200 {'node':'%s','role':'%s','term':2,'appliedIndex':9,'leader':%s,'members':%s%s}"

@@ -17,11 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Three nodes of a group as processes on loopback, at ports that were free. */
+/** Runs a group of three server processes on free loopback ports. */
 final class ProcessGroup implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c");
   private static final String HOST = "127.0.0.1";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path directory;
   private final Map<String, Integer> ports = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class ProcessGroup implements AutoCloseable {
             + "]\n");
   }
 
-  /** A line of the list of members. */
+  /** Returns one entry of {@code pekko-raft.node.members}. */
   static String entry(String id, int port, int httpPort) {
     return "{ id = "
         + id
@@ -83,7 +83,7 @@ final class ProcessGroup implements AutoCloseable {
     running.put(id, start(id, configuration(), data(id)));
   }
 
-  /** Starts a node that need not be one of the group. */
+  /** Starts a node, which need not belong to this group. */
   ChildNode start(String id, Path configuration, Path data) throws IOException {
     ChildNode child =
         ChildNode.start(id, configuration, data, "160m", line -> output.add(id + " | " + line));
@@ -91,16 +91,16 @@ final class ProcessGroup implements AutoCloseable {
     return child;
   }
 
-  /** As {@code kill -9}. */
+  /** Kills a node like {@code kill -9}. */
   void kill(String id) {
     Objects.requireNonNull(running.remove(id)).kill();
   }
 
-  /** The exit code of a node that was told to stop. */
+  /** Stops a node gracefully, and returns its exit code. */
   int stop(String id) throws InterruptedException {
     ChildNode child = Objects.requireNonNull(running.remove(id));
     child.stop();
-    return child.awaitEnd(PATIENCE);
+    return child.awaitEnd(STOP_TIMEOUT);
   }
 
   /** Waits until all running nodes follow one of them, and returns its id. */
@@ -127,7 +127,7 @@ final class ProcessGroup implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** All that the nodes have written so far. */
+  /** Returns the output of all nodes so far. */
   String output() {
     return String.join("\n", output);
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** The command line itself, and the files that a command reads before it asks a node. */
+/** Tests argument parsing, help, and the files that a command reads before it contacts a node. */
 @Tag("slow")
 class RaftCommandTest {
   private static final String UNUSED_ADDRESS = "127.0.0.1:1";
@@ -44,7 +44,7 @@ class RaftCommandTest {
   }
 
   @Test
-  void options_may_stand_before_a_command_of_two_words() {
+  void options_may_precede_a_nested_subcommand() {
     assertThat(Run.raft("--member", UNUSED_ADDRESS, "journal", "events").endsWith(2).err())
         .contains("'ID'")
         .doesNotContain("--member");
@@ -58,7 +58,7 @@ class RaftCommandTest {
         "--limit 5 journal ids --member no-port --json",
         "--prefix status --json journal --after events --member=no-port ids"
       })
-  void options_count_wherever_they_stand(String line) {
+  void options_are_accepted_in_any_position(String line) {
     assertThat(Run.raft((Object[]) line.split(" ", -1)).endsWith(2).toString())
         .contains("\"detail\":\"--member takes HOST:PORT");
   }
@@ -69,18 +69,18 @@ class RaftCommandTest {
   }
 
   @Test
-  void wrong_use_says_where_the_help_is() {
+  void a_usage_error_points_to_the_help() {
     assertThat(Run.raft().endsWith(2).err()).startsWith("usage: raft ");
     assertThat(Run.raft("stats").endsWith(2).err())
         .isEqualTo("raft: unknown command stats; see raft --help\n");
     assertThat(Run.raft("status", "--stale").endsWith(2).err())
         .contains("--stale", "raft status --help");
-    // The script would give such a server the options of a short command.
+    // "server" must come first, or the script would use the JVM options of a short command.
     Run.raft("--config", "node.conf", "server").endsWith(2);
   }
 
   @Test
-  void a_token_file_that_cannot_be_used_is_named_and_not_quoted() throws IOException {
+  void the_error_for_an_invalid_token_file_names_the_file_but_not_its_content() throws IOException {
     Path file = directory.resolve("token");
     Map<String, String> variables = Map.of("PEKKO_RAFT_HTTP_TOKEN_FILE", file.toString());
     Files.writeString(file, "sesame\nsecond line\n");

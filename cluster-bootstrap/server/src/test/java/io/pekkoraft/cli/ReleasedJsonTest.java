@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Scripts read the JSON of {@code raft status} and {@code raft health}, so it stays as it is. */
+/** Scripts read the JSON of {@code raft status} and {@code raft health}, so its format must not change. */
 @Tag("slow")
 class ReleasedJsonTest {
   private final MockNodes nodes = new MockNodes("a", "b");
@@ -46,7 +46,7 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void a_derived_verdict_lists_the_problem_of_each_node_by_itself() {
+  void a_derived_verdict_lists_the_problem_of_each_node_separately() {
     nodes.on("a GET /status", nodes.status("a", ",'reason':'slow'"));
     nodes.on("b GET /status", nodes.status("b", ",'reason':'slow'"));
     assertThat(json("health", 0))
@@ -59,7 +59,7 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void nodes_that_are_forming_or_were_removed_are_no_group() {
+  void health_reports_no_group_if_all_nodes_are_forming_or_removed() {
     nodes.on("a GET /status", nodes.status("a", ",'removed':true,'reason':'removed'"));
     nodes.on("b GET /status", "200 {'node':'b','role':'FORMING','reason':'it waits'}");
     nodes.on("b GET /members", problem(503, "NoLeader", "no"));
@@ -74,13 +74,13 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void a_leader_that_falls_silent_after_it_was_found_leaves_the_verdict_to_the_others() {
+  void health_uses_the_followers_if_the_leader_stops_answering_during_the_command() {
     nodes.on("a GET /members", HANG_UP);
     assertThat(json("health", 0)).contains("'headline':'The leader a does not answer'");
   }
 
   @Test
-  void the_leader_says_who_the_members_are() {
+  void health_takes_the_member_list_from_the_leader() {
     nodes.leader = "b";
     nodes.on("a GET /members", "200 {'members':[{'id':'a','address':'','votes':true}]}");
     assertThat(json("health", 0)).contains("'detail':'b leads. All voters answer, but");

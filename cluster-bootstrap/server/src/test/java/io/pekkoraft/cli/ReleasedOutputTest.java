@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scripts read what the commands of release 0.2.0 print, so these lines and exit codes must not
+ * Scripts read the output of release 0.2.0, so these lines and exit codes must not
  * change. The file of the local cluster lists c and a, in that order, but not the member b.
  */
 @Tag("slow")
@@ -45,7 +45,7 @@ class ReleasedOutputTest {
     nodes.close();
   }
 
-  /** The long timeout only keeps a busy machine from changing the result. */
+  /** Runs a command and returns its output lines. The long timeout keeps a busy machine from changing the result. */
   private List<String> printed(int code, String line) {
     String words = line.replace("NODE", "--node " + b).replace("DATA", "--data " + data);
     return Run.raft((Object[]) (words + " --timeout 1m").split(" "))
@@ -56,20 +56,20 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void status_shows_the_named_node_or_those_of_the_file_in_its_order() {
+  void status_shows_the_named_node_or_the_nodes_of_the_cluster_file_in_file_order() {
     assertThat(printed(0, "status NODE")).containsExactly("b  follower  term 2  leader a");
     assertThat(printed(0, "status DATA"))
         .containsExactly("c  follower  term 2  leader a", "a  leader  term 2  leader a");
   }
 
   @Test
-  void the_last_node_option_counts_and_learner_is_ignored_where_it_means_nothing() {
+  void the_last_node_option_wins_and_an_irrelevant_learner_option_is_ignored() {
     assertThat(printed(0, "status --node " + nodes.address("a") + " NODE --learner"))
         .containsExactly("b  follower  term 2  leader a");
   }
 
   @Test
-  void snapshot_calls_the_named_node_it() {
+  void snapshot_prints_the_word_it_in_place_of_the_id_of_a_single_named_node() {
     assertThat(printed(0, "snapshot NODE")).containsExactly("it  has a snapshot up to entry 9");
     nodes.on("c POST /snapshot", problem(503, "NoSnapshot", "no"));
     assertThat(printed(1, "snapshot DATA"))
@@ -77,7 +77,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void why_speaks_only_of_the_named_node_or_those_of_the_file() {
+  void why_reports_only_the_named_node_or_the_nodes_of_the_cluster_file() {
     nodes.on("b GET /status", nodes.status("b", ",'reason':'b is slow'"));
     nodes.on("c GET /status", nodes.status("c", ",'reason':'c is slow'"));
     assertThat(printed(0, "why NODE")).containsExactly("b explains");
@@ -89,7 +89,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void members_are_a_table() {
+  void members_prints_a_table() {
     assertThat(printed(0, "members NODE"))
         .hasSize(4)
         .startsWith(
@@ -99,7 +99,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void a_change_says_on_standard_output_what_it_waits_for() {
+  void a_change_prints_its_progress_to_standard_output() {
     nodes.on("DELETE /members/c", problem(503, "NewLeader", "no"), "200 {'members':[]}");
     assertThat(printed(0, "remove c NODE"))
         .containsExactly("waiting: because", "c is no member any more");
@@ -124,7 +124,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void each_command_has_its_words_for_nodes_that_are_down() {
+  void each_command_keeps_its_message_for_nodes_that_are_down() {
     nodes.close();
     for (String command : List.of("status", "snapshot")) {
       assertThat(printed(1, command + " NODE")).containsExactly("it  does not answer");

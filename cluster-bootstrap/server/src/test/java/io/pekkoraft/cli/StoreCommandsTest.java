@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands for keys while nodes fail, given the address of one of them. */
+/** Tests the key, watch and lock commands against failing nodes. The commands are given the address of one node. */
 @Tag("slow")
 class StoreCommandsTest {
   private static final String UPGRADED = ",'version':'1.0'";
@@ -51,14 +51,14 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_missing_token_is_not_waited_for() {
+  void an_unauthorized_request_is_not_retried() {
     nodes.on("GET /status", problem(401, "Unauthorized", "no"));
     assertThat(raft("get k").endsWith(1).err()).contains("because");
     assertThat(nodes.requests).hasSize(1);
   }
 
   @Test
-  void an_older_node_lists_and_deletes_only_the_prefix() {
+  void list_and_delete_respect_the_prefix_on_an_older_node() {
     nodes.on("GET /kv-local", "200 a\tMQ==\np/%0A\t/w==\np/2\tMg==\nq\tMw==\n");
     nodes.on("DELETE /kv", problem(405, "MethodNotAllowed", "no"));
     nodes.on("DELETE /kv/p/\n", "204 ");
@@ -151,7 +151,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_waiter_asks_for_a_place_that_outlasts_its_request_unless_the_node_is_older() {
+  void a_lock_waiter_keeps_its_queue_position_between_requests_unless_the_node_is_older() {
     String held = problem(409, "Held", "no");
     nodes.on("POST /locks/l", held, problem(400, "Malformed", "no"), held, "200 {'token':7}");
     nodes.on("DELETE /locks/l", "204 ");
@@ -162,7 +162,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_waiter_outlasts_an_outage_unless_it_has_a_time_limit() {
+  void a_lock_waiter_retries_through_an_outage_unless_it_has_a_time_limit() {
     String[] answers = new String[9];
     Arrays.fill(answers, problem(503, "NoLeader", "no"));
     answers[0] = "200 {'token':7}";
@@ -192,7 +192,7 @@ class StoreCommandsTest {
     "lock l true --permits 2, before the command",
     "lock l --ttl 10ms -- true, at least 1s"
   })
-  void wrong_use_sends_nothing(String line, String advice) {
+  void a_usage_error_sends_no_request(String line, String advice) {
     assertThat(raft(line).endsWith(2).err()).contains(advice);
     assertThat(nodes.requests).isEmpty();
   }

@@ -4,7 +4,7 @@ import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import java.util.Map;
 
-/** Starts what one of the scripts in {@code bin} runs, in a small JVM. */
+/** Starts the main class of a {@code bin} script in a small JVM. */
 final class Tool {
   private Tool() {}
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The page of three members in Chromium, which must be on the path. Leaves a screenshot of each
+ * Tests the status page in Chromium, which must be on the path. Leaves a screenshot of each
  * state in {@code target/status-page}.
  */
 @Tag("extended")
@@ -62,7 +62,7 @@ class StatusPageBrowserTest {
   @TempDir Path directory;
 
   @Test
-  void the_page_follows_a_group_from_health_to_its_end() throws IOException {
+  void the_page_shows_each_state_of_a_group_from_healthy_to_down() throws IOException {
     Optional<Path> chromium = Browser.program();
     assumeTrue(chromium.isPresent(), "chromium is not on the path");
     Files.createDirectories(SCREENSHOTS);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page of a process with one of two members. */
+/** Tests the status page that one member of a two-member group serves. */
 @Tag("slow")
 class StatusPageTest {
   @TempDir Path directory;
@@ -72,7 +72,7 @@ class StatusPageTest {
   }
 
   @Test
-  void one_member_tells_of_all() {
+  void the_page_of_one_member_shows_all_members() {
     Systems.await(
         "both are seen", () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
     assertThat(read(address + "?groups"))
@@ -91,7 +91,7 @@ class StatusPageTest {
   }
 
   @Test
-  void of_many_groups_it_sends_a_summary_and_the_details_of_one() {
+  void with_many_groups_the_page_gets_a_summary_and_the_details_of_one_group() {
     ActorSystem<Void> a = systems.running("a");
     List<String> names = new CopyOnWriteArrayList<>(List.of("counter"));
     var bound = Http.get(a).newServerAt("127.0.0.1", 0).bind(StatusPage.of(a, () -> names)::handle);
@@ -111,7 +111,7 @@ class StatusPageTest {
   }
 
   @Test
-  void the_tool_comes_to_the_verdict_of_the_page() {
+  void raft_health_gives_the_same_verdict_as_the_page() {
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(systems.running("b"), why -> UsageReport.addTo(why, List.of(full)));
     Systems.await(

@@ -42,7 +42,7 @@ class ConfigurationLoaderTest {
   @TempDir Path temporary;
 
   @Test
-  void a_file_is_enough() throws IOException {
+  void a_file_alone_configures_a_node() throws IOException {
     ServerConfiguration configuration = load(GOOD, Map.of());
     assertThat(configuration.self().id()).isEqualTo(NodeId.of("a"));
     assertThat(configuration.http().port()).isEqualTo(8081);
@@ -60,14 +60,14 @@ class ConfigurationLoaderTest {
     "'request-timeout = 1s, keep-idempotency-keys = 1s', PT1S",
     "keep-idempotency-keys = 365d, P365D"
   })
-  void idempotency_keys_have_their_time_and_a_share_of_the_heap(String http, Duration keptFor)
+  void idempotency_keys_get_the_configured_lifetime_and_a_share_of_the_heap(String http, Duration keptFor)
       throws IOException {
     assertThat(load(GOOD + "pekko-raft.node.http { " + http + " }", Map.of()).keys())
         .isEqualTo(new KeySettings(HeapShares.ofThisProcess().idempotencyKeyBytes(), keptFor));
   }
 
   @Test
-  void the_environment_is_enough_and_overrides_the_file() throws IOException {
+  void the_environment_alone_configures_a_node_and_overrides_the_file() throws IOException {
     Map<String, String> environment = new HashMap<>();
     environment.put("PEKKO_RAFT_NODE_ID", "c");
     environment.put("PEKKO_RAFT_DATA_DIR", "here");
@@ -118,7 +118,7 @@ class ConfigurationLoaderTest {
           pekko-raft.node {    | pekko-raft.election-timout = 1 s\\npekko-raft.node {   | unknown key pekko-raft.election-timout
           pekko-raft.node {    | pekko-raft.node {{             | configuration:
           """)
-  void a_mistake_gives_one_message_that_names_it(String good, String bad, String message) {
+  void an_invalid_setting_gives_one_message_that_names_the_setting(String good, String bad, String message) {
     String text =
         GOOD.replaceFirst(Pattern.quote(good), Matcher.quoteReplacement(bad.replace("\\n", "\n")));
     assertThat(text).isNotEqualTo(GOOD);
@@ -142,7 +142,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_file_is_read_as_editors_save_it_or_refused_by_its_encoding() throws IOException {
+  void a_byte_order_mark_and_crlf_are_accepted_but_other_encodings_than_utf_8_are_rejected() throws IOException {
     String text = GOOD.replace("/var/lib/raft", "/var/lib/Größe").replace("\n", "\r\n");
     assertThat(load("\uFEFF" + text, Map.of()).dataDirectory())
         .isEqualTo(Path.of("/var/lib/Größe"));
@@ -159,7 +159,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void what_all_nodes_share_is_included() throws IOException {
+  void a_shared_configuration_file_can_be_included() throws IOException {
     String shared = Page.of("docs/node.md").blocks("hocon").get(0);
     Path token = Files.writeString(temporary.resolve("token"), "0123456789abcdef".repeat(4));
     Files.writeString(
@@ -179,7 +179,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_variable_is_taken_as_it_is_meant() throws IOException {
+  void quotes_and_whitespace_around_a_variable_are_stripped() throws IOException {
     String quoted = "\"/srv/raft data\"";
     assertThat(load(GOOD, Map.of("PEKKO_RAFT_DATA_DIR", quoted)).dataDirectory())
         .isEqualTo(Path.of("/srv/raft data"));
@@ -195,7 +195,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_misspelt_variable_is_refused_and_those_of_others_are_not() throws IOException {
+  void a_misspelt_variable_is_rejected_and_unrelated_variables_are_ignored() throws IOException {
     assertThatThrownBy(() -> load(GOOD, Map.of("PEKKO_RAFT_DATADIR", "/srv/raft")))
         .isInstanceOf(OperatorException.class)
         .hasMessage(

@@ -25,7 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Oversized, nested, slow and too many HTTP clients at once, beside some that write. */
+/** A mix of concurrent HTTP clients. Some write normally, while others send oversized or deeply nested bodies, stall, or open too many connections. */
 final class Crowd {
   private static final List<Integer> SIZES = List.of(10, 10_000, 200_000, 530_000, 1 << 20);
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -33,7 +33,7 @@ final class Crowd {
   private static final int MAX_EXTRA_SECONDS = 120;
 
   /**
-   * The paths whose writes were confirmed and that nobody has tried to delete, with their sizes.
+   * The value size of each path whose write was confirmed, and that no client has tried to delete.
    */
   final Map<String, Integer> confirmed = new ConcurrentSkipListMap<>();
 
@@ -51,15 +51,14 @@ final class Crowd {
   }
 
   /**
-   * @param ports of nodes on this machine; the first gets most of the clients
+   * @param ports the HTTP ports of local nodes; the first gets most of the requests
    */
   Crowd(List<Integer> ports) {
     this.ports = ports;
   }
 
   /**
-   * Runs all clients for the time, or longer until {@link #hasMetLimits}. The stage ends them
-   * early.
+   * Runs all clients for the given time, and then until {@link #hasMetLimits}. Completing {@code stop} ends the run early.
    */
   void run(Duration time, CompletableFuture<?> stop)
       throws InterruptedException, ExecutionException {
@@ -97,17 +96,17 @@ final class Crowd {
     }
   }
 
-  /** Whether requests were refused as malformed, as too large, and for lack of room. */
+  /** Returns whether requests were refused as malformed, as too large, and for lack of room. */
   boolean hasMetLimits() {
     return statuses.keySet().containsAll(List.of(400, 413, 503));
   }
 
-  /** The value of a confirmed path. */
+  /** Returns the value that is written to a path. */
   static String value(String path, int size) {
     return path.repeat(size / path.length() + 1).substring(0, size);
   }
 
-  /** HTTP/1.0, so that the answer is not in chunks. */
+  /** Sends a request with HTTP/1.0, so that the response is not chunked. */
   static Reply ask(int port, String line, String headers, String body) {
     try (Socket socket = connect(port, 1 << 20)) {
       byte[] bytes = body.getBytes(UTF_8);
@@ -131,8 +130,7 @@ final class Crowd {
   }
 
   /**
-   * Opens a connection and keeps it. By its number it is a watch, says nothing, is idle after one
-   * request, or never finishes its headers.
+   * Opens a connection and keeps it open. Depending on {@code number}, the client starts a watch, sends nothing, is idle after one request, or never finishes its headers.
    */
   static void occupy(int port, int number, Collection<Socket> held) throws IOException {
     Socket socket = connect(port, 4096);
@@ -234,7 +232,7 @@ final class Crowd {
     }
 
     void sendNonsense() {
-      // Short ones first: on a busy machine a long body may be cut off before its answer comes.
+      // Short bodies first: on a busy machine, a long body may be cut off before it is answered.
       ask("DELETE /kv/none", "", "x".repeat(2000));
       ask("POST /kv", "", "[".repeat(2000));
       String body =
@@ -261,7 +259,7 @@ final class Crowd {
                   "/map/m/big/0",
                   "/kv-local/big/1",
                   "/backup"));
-      // Several requests in a row, so that the answers overflow the buffers of the system.
+      // Pipelines several requests, so that the responses overflow the socket buffers.
       send(hold(), ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").repeat(8));
       closeAllBut(HELD_SOCKETS / 2);
       pause(200);
@@ -314,8 +312,7 @@ final class Crowd {
     private Socket hold() throws IOException {
       Socket socket = connect(port(), 4096);
       held.add(socket);
-      // Waits until it is accepted, so that these clients do not crowd out all others in the
-      // backlog.
+      // Waits until the connection is accepted, so that these clients do not fill the backlog.
       send(socket, "GET /alive HTTP/1.1\r\nHost: localhost\r\n\r\n");
       if (socket.getInputStream().read() < 0) {
         throw new IOException("closed at once");

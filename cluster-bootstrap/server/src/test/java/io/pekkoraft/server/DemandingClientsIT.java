@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} (30). No node may
- * end, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On a
+ * exit, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On a
  * small machine {@code -Draft.clients.nodes=1} puts more load on one node.
  */
 @Tag("extended")
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class DemandingClientsIT {
   private static final Duration TIME = Duration.ofSeconds(Long.getLong("raft.clients.seconds", 30));
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> IDS =
       List.of("a", "b", "c").subList(0, Integer.getInteger("raft.clients.nodes", 3));
 
@@ -53,7 +53,7 @@ class DemandingClientsIT {
   }
 
   @Test
-  void idle_clients_slow_headers_and_watches_keep_no_request_out(
+  void idle_clients_slow_headers_and_watches_do_not_block_other_requests(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     List<Integer> ports = freePorts(2);
     int port = ports.get(1);
@@ -120,7 +120,7 @@ class DemandingClientsIT {
   /** Repeats a request while the node is busy, and returns the body of the expected answer. */
   private String await(int port, String line, int status, Path directory) {
     return Waiting.await(line)
-        .atMost(PATIENCE)
+        .atMost(RETRY_TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {

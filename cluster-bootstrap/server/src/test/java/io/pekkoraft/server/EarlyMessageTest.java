@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader speaks to a member that starts again before that one's actor is there. */
+/** A leader may send to a restarting member before that member's actor exists. Later messages must still arrive. */
 @Tag("slow")
 class EarlyMessageTest {
   private static final Duration MANY_COMPRESSION_TABLES = Duration.ofSeconds(2);
@@ -39,7 +39,7 @@ class EarlyMessageTest {
   }
 
   @Test
-  void a_message_that_came_too_early_does_not_cost_those_after_it()
+  void a_message_sent_before_the_actor_exists_does_not_cause_later_messages_to_be_lost()
       throws IOException, InterruptedException {
     List<Integer> free = FreePorts.take(2);
     int portOfA = free.get(0);
@@ -87,7 +87,7 @@ class EarlyMessageTest {
     return system;
   }
 
-  /** As members address each other: by path, without knowing which actor is there. */
+  /** Resolves an actor by its path alone, as members do when they address each other. */
   private static ActorRef<String> peer(ActorSystem<Void> from, int port, String name) {
     return ActorRefResolver.get(from)
         .resolveActorRef("pekko://pekko-raft@127.0.0.1:" + port + "/system/" + name);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole runnable node, with few connections: every report names what is used up. */
+/** Runs a real server with a low connection limit, and checks that every report names the exhausted resource. */
 @Tag("slow")
 class FullNodeReportsTest {
   private static final int CONNECTIONS = 4;
@@ -70,7 +70,7 @@ class FullNodeReportsTest {
             Pattern.compile(pattern).asPredicate());
   }
 
-  /** The client holds one more already. */
+  /** Opens all remaining connections. The test's HTTP client already holds one. */
   private List<Socket> useUpConnections() throws IOException {
     List<Socket> idle = new ArrayList<>();
     for (int i = 1; i < CONNECTIONS; i++) {
@@ -80,7 +80,7 @@ class FullNodeReportsTest {
   }
 
   @Test
-  void a_full_node_says_so_everywhere_and_stays_ready() throws IOException {
+  void a_full_node_shows_the_problem_in_every_report_and_stays_ready() throws IOException {
     RunningNode node = RunningNode.start(configuration(), failure -> {});
     try {
       await("/health", "^200 .*\"headline\":\"Healthy\"");
@@ -103,7 +103,7 @@ class FullNodeReportsTest {
       await("/metrics", "pekko_raft_well\\{.*} 0");
       await("/metrics", "pekko_raft_queue\\{.*queue=\"connections\"} 4");
       await("/ready", "^200");
-      // It is refused at first, or takes the place of an idle connection. Both are counted.
+      // The new client is refused or replaces an idle connection. Both count as a refusal.
       try (Socket newcomer = new Socket(InetAddress.getLoopbackAddress(), port)) {
         newcomer
             .getOutputStream()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The runnable node, when its store throws at a command. */
+/** Tests the server when its state machine throws while applying a command. */
 @Tag("slow")
 class PoisonedNodeTest {
   private static final Duration LONG = Duration.ofSeconds(30);
@@ -60,7 +60,7 @@ class PoisonedNodeTest {
   }
 
   @Test
-  void it_stays_up_and_goes_on_once_the_command_is_skipped() throws IOException {
+  void the_server_stays_up_and_resumes_once_the_command_is_skipped() throws IOException {
     CompletableFuture<OperatorException> ended = new CompletableFuture<>();
     RunningNode node = RunningNode.start(configuration(), ended::complete);
     try {
@@ -69,7 +69,7 @@ class PoisonedNodeTest {
       await(() -> group.leadership() != null);
       byte[] nonsense = {99};
       assertThat(propose(group, nonsense)).isInstanceOf(Outcome.Indeterminate.class);
-      await(() -> stopped(group) != null); // who waits for the command is told first
+      await(() -> stopped(group) != null); // the reply arrives before the status changes
       assertThat(propose(group, nonsense)).isInstanceOf(Outcome.MemberFailed.class);
       assertThat(skip(group, LONG)).isInstanceOf(Outcome.Committed.class);
       await(() -> stopped(group) == null);

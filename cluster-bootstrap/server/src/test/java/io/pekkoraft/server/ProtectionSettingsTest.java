@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A configuration that is meant to protect the node does so, or the node does not start. */
+/** A mistake in the security settings must stop the node from starting, and not leave it unprotected. */
 @Tag("slow")
 class ProtectionSettingsTest {
   private static final String NODE =
@@ -33,7 +33,7 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void the_log_is_told_who_may_read_and_write() throws IOException {
+  void the_log_message_describes_the_access_rules() throws IOException {
     assertThat(load("", Map.of())).startsWith("reads and writes are open");
     assertThat(load(TOKEN, Map.of())).startsWith("reads are open; writes need the token");
     assertThat(load(TOKEN, Map.of("PEKKO_RAFT_HTTP_PROTECT_READS", "true")))
@@ -69,7 +69,7 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void an_empty_value_in_the_right_block_does_not_excuse_a_token_in_the_wrong_one() {
+  void a_token_in_the_wrong_block_is_refused_even_if_the_right_block_has_an_empty_value() {
     String misplaced = "http { token-file = TOKEN }\n";
     assertThatThrownBy(() -> load(misplaced, Map.of("PEKKO_RAFT_HTTP_TOKEN_FILE", "")))
         .hasMessageContaining("Move it to");
@@ -78,14 +78,14 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void settings_of_others_and_substitutions_are_not_refused() throws IOException {
+  void unrelated_settings_and_substitutions_are_accepted() throws IOException {
     assertThat(load("vault.token-file = TOKEN", Map.of())).startsWith("reads and writes are open");
     assertThat(load("token-file = TOKEN\n" + TOKEN.replace("TOKEN", "${token-file}"), Map.of()))
         .contains("writes need the token");
   }
 
   @Test
-  void settings_that_cannot_protect_are_refused() {
+  void protected_reads_without_credentials_and_wildcard_origins_are_refused() {
     assertThatThrownBy(() -> load("pekko-raft.node.http.protect-reads = on", Map.of()))
         .hasMessageContaining("protect-reads needs token-file");
     assertThatThrownBy(() -> load("pekko-raft.node.http.allowed-origins = [\"*\"]", Map.of()))

@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The verdict of {@code /health} and the status page agrees with what happens to writes. */
+/** Checks that the verdict of {@code /health} and the status page matches whether writes really succeed. */
 @Tag("slow")
 class GroupVerdictTest {
   private static final String DISK = "pekko-raft.persistence.";
@@ -154,7 +154,7 @@ class GroupVerdictTest {
   }
 
   @Test
-  void a_group_that_waits_to_be_formed_is_not_started() {
+  void a_group_that_has_not_formed_is_reported_as_not_started() {
     try (ApplicationCluster cluster = kit().start()) {
       cluster.crash("c");
       cluster.elapse(Duration.ofSeconds(2));

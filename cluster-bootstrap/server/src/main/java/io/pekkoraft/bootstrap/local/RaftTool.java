@@ -14,12 +14,12 @@ public final class RaftTool {
     RaftCommand.main(arguments);
   }
 
-  /** Returns the exit code. The stream also gets what would go to standard error. */
+  /** Runs a command and returns its exit code. Standard output and standard error both go to {@code out}. */
   public static int run(OutputStream out, String... arguments) {
     return run(System.getenv(), out, arguments);
   }
 
-  /** The same in another environment. */
+  /** Runs a command with the given environment variables, and returns its exit code. */
   public static int run(Map<String, String> variables, OutputStream out, String... arguments) {
     return RaftCommand.run(
         new Console(variables, InputStream.nullInputStream(), out, out), arguments);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON fields from which the page draws one group. */
 final class GroupFields {
-  private static final int MOST_EVENTS = 10;
+  private static final int MAX_EVENTS = 10;
 
   private GroupFields() {}
 
@@ -47,7 +47,7 @@ final class GroupFields {
   private static List<Map<String, Object>> events(Explanation why) {
     List<Explanation.Change> changes = why.changes();
     return changes.stream()
-        .skip(Math.max(0, changes.size() - MOST_EVENTS))
+        .skip(Math.max(0, changes.size() - MAX_EVENTS))
         .map(
             change ->
                 Map.<String, Object>of(
@@ -57,7 +57,7 @@ final class GroupFields {
         .toList();
   }
 
-  /** The paragraph about a command that cannot be applied is already below the verdict. */
+  /** Shortens the description of a poisoned command, which the page already shows below the verdict. */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null
         ? event

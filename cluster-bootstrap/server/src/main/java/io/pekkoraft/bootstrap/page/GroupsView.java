@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the data that the page shows, in the form that it is sent as JSON. */
+/** Gathers the data that the page shows, as maps that are sent as JSON. */
 final class GroupsView {
   private static final HealthVerdict UNREACHABLE =
       new HealthVerdict(
@@ -35,7 +35,7 @@ final class GroupsView {
   private final @Nullable Supplier<ServerFacts> server;
 
   /**
-   * @param server null in an application
+   * @param server the server's statistics, or null if an application serves the page
    */
   GroupsView(
       ActorSystem<?> system, Supplier<List<String>> names, @Nullable Supplier<ServerFacts> server) {
@@ -58,7 +58,7 @@ final class GroupsView {
         .toList();
   }
 
-  /** Each group keeps its surveyor for as long as it is listed. */
+  /** Returns the surveyor of each listed group, reusing existing surveyors. */
   private synchronized Map<String, Surveyor> presentGroups() {
     Map<String, Surveyor> present = new LinkedHashMap<>();
     names
@@ -71,8 +71,7 @@ final class GroupsView {
   private record Group(String name, HealthVerdict verdict, Map<String, Object> fields) {}
 
   /**
-   * Of many groups, only one is surveyed: the chosen one, or else the worst. For the others, the
-   * page has a summary of what the members in this process know.
+   * Returns the page's data. If there are many groups, only the chosen group is surveyed, or by default the least healthy one. The others are summarized from the status of their local members.
    */
   CompletionStage<Map<String, Object>> look(String chosen) {
     Map<String, Surveyor> groups = presentGroups();

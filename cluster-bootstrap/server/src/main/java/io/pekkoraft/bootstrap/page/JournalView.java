@@ -19,13 +19,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the page's questions about the replicated journal. Only this class needs its jar. */
+/** Serves the page's requests about the replicated journal. No other class of the page needs the journal's jar. */
 final class JournalView {
   private static final int PAGE_ITEMS = 50;
-  private static final Duration SIZES_WITHIN = Duration.ofHours(1);
+  private static final Duration SIZES_TIMEOUT = Duration.ofHours(1);
 
-  /** Pekko HTTP ends a request after 20 seconds. */
-  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(15);
+  /** Shorter than Pekko HTTP's request timeout of 20 seconds. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   private final JournalAdmin admin;
   private final boolean showsData;
@@ -34,11 +34,11 @@ final class JournalView {
   private @Nullable CompletableFuture<List<TypeSize>> sizes;
 
   JournalView(ActorSystem<?> system, boolean showsData) {
-    this.admin = JournalAdmin.get(system).withTimeout(ANSWERS_WITHIN);
+    this.admin = JournalAdmin.get(system).withTimeout(REQUEST_TIMEOUT);
     this.showsData = showsData;
   }
 
-  /** A failure is an answer with the field {@code error}. */
+  /** Returns the data of a view. A failure is reported in the field {@code error}. */
   CompletionStage<Map<String, Object>> look(String view, Query query) {
     return completedFuture(view)
         .thenCompose(it -> answer(it, query))
@@ -64,7 +64,7 @@ final class JournalView {
   }
 
   /**
-   * An id, the message of an exception and an offset of an unknown type can all be personal data.
+   * Returns the fields that the page may show. Ids, exception messages and offsets of unknown types can contain personal data.
    */
   private Map<String, Object> shown(ProjectionStatus projection) {
     Map<String, Object> fields = new HashMap<>(projection.fields());
@@ -101,10 +101,10 @@ final class JournalView {
     };
   }
 
-  /** The answer is empty while the measurement runs. */
+  /** Returns the sizes by entity type, or an empty map while they are being measured. */
   private synchronized CompletionStage<Map<String, Object>> sizes(boolean again) {
     if (sizes == null || (again && sizes.isDone())) {
-      sizes = admin.withTimeout(SIZES_WITHIN).sizes().toCompletableFuture();
+      sizes = admin.withTimeout(SIZES_TIMEOUT).sizes().toCompletableFuture();
     }
     return sizes.isDone()
         ? sizes.thenApply(all -> Map.of("types", all.stream().map(JournalValue::fields).toList()))

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A live web page that shows the status of all members of some groups. Any process that has a
- * member of those groups can serve it. The runnable node serves it at {@code /}, and an application
+ * member of those groups can serve it. The server serves it at {@code /}, and an application
  * adds it to its own routes:
  *
  * <pre>{@code
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The page shows the names and addresses of the members, but none of the groups' data unless you
- * ask for it {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing
+ * call {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing
  * from other sites.
  */
 @StableApi
@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
 public final class StatusPage {
   private static final String FILE = "status.html";
 
-  /** The query with which the page asks for its data. {@code groups=NAME} chooses one of many. */
+  /** The query parameter that requests the page's data. {@code groups=NAME} selects a group. */
   private static final String GROUPS = "groups";
 
-  /** The query that names a view of the journal. */
+  /** The query parameter that selects a view of the journal. */
   private static final String JOURNAL = "journal";
 
   private final GroupsView groups;
@@ -75,7 +75,7 @@ public final class StatusPage {
    * Creates a page for groups that come and go. It also shows the groups of the replicated journal,
    * and the coordination group if that runs in this process.
    *
-   * @param groups is asked each time the page refreshes, and must not block. An example is {@code
+   * @param groups called each time the page refreshes; must not block. An example is {@code
    *     PekkoRaft.get(system)::groupNames}
    */
   public static StatusPage of(ActorSystem<?> system, Supplier<List<String>> groups) {
@@ -98,7 +98,7 @@ public final class StatusPage {
     return () -> copy;
   }
 
-  /** Returns the page of the runnable node, which also shows the size of its data. */
+  /** Returns the server's page, which also shows the size of the stored data. */
   @InternalApi
   public static StatusPage ofServer(
       ActorSystem<?> system, String group, Supplier<ServerFacts> facts) {
@@ -108,7 +108,7 @@ public final class StatusPage {
   /**
    * Returns a page that also shows the ids, events, snapshots and states of the replicated journal,
    * its size by entity type, and the failures of projections. The page checks no permissions, so
-   * serve it only to users who may read all of that data. It changes nothing.
+   * serve it only to users who may read all of that data. The page is read-only.
    */
   public StatusPage withStoredData() {
     return new StatusPage(groups, true);
@@ -138,7 +138,7 @@ public final class StatusPage {
     }
   }
 
-  /** So that the browser runs this script, and uses this style, and no other. */
+  /** Returns the Content-Security-Policy hash that allows the page's inline script or style. */
   private String hashOf(String element) {
     int begin = html.indexOf("<" + element + ">") + element.length() + 2;
     String content = html.substring(begin, html.indexOf("</" + element + ">", begin));

@@ -10,16 +10,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The administration of one member, over HTTP or over Artery. Every request blocks for a limited
- * time, and throws {@link RequestFailedException} if it gets no answer or a refusal. Safe to use
- * from any thread.
+ * Administers one member over HTTP or Artery. Every request blocks for a limited time, and throws {@link RequestFailedException} if it times out or is refused. Thread-safe.
  */
 public interface Admin {
 
-  /** Returns where the member is asked. */
+  /** Returns the address to which requests are sent. */
   String address();
 
-  /** Returns another member, asked in the same way; empty if its address is unknown. */
+  /** Returns an {@code Admin} for another member, over the same transport; empty if its address is unknown. */
   Optional<Admin> at(NodeStatus.Peer peer);
 
   NodeStatus status();
@@ -45,7 +43,7 @@ public interface Admin {
   /**
    * Hands the leadership over, and returns the new leader.
    *
-   * @param to empty for the member that is best prepared
+   * @param to the id of the new leader, or empty to let the current leader choose
    */
   String transfer(String to);
 
@@ -55,7 +53,7 @@ public interface Admin {
   /**
    * Saves a backup.
    *
-   * @param stale whether the member gives its own state without asking a majority
+   * @param stale whether to back up the member's local state without contacting a majority
    * @param received counts the bytes
    * @throws IOException if the file cannot be written
    */

@@ -25,7 +25,7 @@ public record AdminReply<T>(
     return answers.stream().flatMap(answer -> answer.value().stream()).toList();
   }
 
-  /** Asks on a thread of its own, which does not keep the process alive. */
+  /** Sends the request on a new daemon thread. */
   static <T> CompletableFuture<AdminReply<T>> later(Node node, Function<Admin, T> request) {
     return CompletableFuture.supplyAsync(
         () -> of(node, request),

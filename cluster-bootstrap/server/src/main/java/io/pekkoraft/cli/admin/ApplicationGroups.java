@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The groups of all processes of an application, as a change of the members needs them. Placed
- * partitions are left out, because only the placement changes their members.
+ * The groups that a membership change concerns, across all processes of an application. Placed journal partitions are left out, because only the placement changes their members.
  */
 public final class ApplicationGroups {
   private final ProcessGroups asked;
@@ -15,11 +14,12 @@ public final class ApplicationGroups {
   private final List<String> silent;
   private final List<String> idle;
 
-  /** A process that takes part in the journal's placement, or else the asked one. */
+  /** A process that takes part in the journal's placement, or {@link #asked} if there is none. */
   private final ProcessGroups placing;
 
   /**
-   * @param elsewhere the groups that run only in other processes than the asked one
+   * @param asked the process that the user named
+   * @param elsewhere the groups that run only in other processes
    */
   ApplicationGroups(
       ProcessGroups asked, Map<String, Group> elsewhere, List<String> silent, List<String> idle) {
@@ -44,12 +44,12 @@ public final class ApplicationGroups {
     return asked;
   }
 
-  /** Returns the addresses at which no process has said what it runs. */
+  /** Returns the addresses of the processes that did not report their groups. */
   public List<String> silent() {
     return silent;
   }
 
-  /** Returns the groups that a process has on its disk, but that none runs. */
+  /** Returns the groups that exist on disk but are not running in any process. */
   public List<String> idle() {
     return idle;
   }
@@ -58,12 +58,12 @@ public final class ApplicationGroups {
     return placing.placementGroup().isPresent();
   }
 
-  /** Returns the nodes on which the journal is placed; empty if all members store all of it. */
+  /** Returns the journal's storage nodes; empty if every member stores the whole journal. */
   public Optional<StorageNodes> storageNodes() {
     return placing.storageNodes();
   }
 
-  /** Returns the groups to add a member to: the placement group, and those of the asked process. */
+  /** Returns the groups to add a member to: the placement group, and the groups of the process that the user named. */
   public Map<String, Group> toJoin() {
     Map<String, Group> groups = new LinkedHashMap<>(elsewhere);
     groups.keySet().retainAll(placing.placementGroup().stream().toList());
@@ -72,8 +72,7 @@ public final class ApplicationGroups {
   }
 
   /**
-   * Returns the groups to take a member out of. These are the groups of the asked process, after
-   * those of other processes that have the member or no longer answer.
+   * Returns the groups to remove a member from. Groups of other processes come first, and are included if they contain the member or do not answer. The groups of {@link #toJoin} follow.
    */
   public Map<String, Group> toLeave(String id) {
     Map<String, Group> groups = unplaced(elsewhere);

@@ -42,25 +42,25 @@ final class ArteryAdmin implements Admin {
 
   /**
    * @param process the Artery address of the member's actor system
-   * @param patience no request takes longer
+   * @param maxTimeout the upper limit for the timeout of each request
    */
   ArteryAdmin(
       ActorSystem<?> system,
       String process,
       String group,
-      Duration patience,
+      Duration maxTimeout,
       SilentProcesses silent) {
     this.silent = silent;
     this.system = system;
     this.process = process;
     this.group = group;
-    this.timeout = patience.compareTo(TIMEOUT) < 0 ? patience : TIMEOUT;
+    this.timeout = maxTimeout.compareTo(TIMEOUT) < 0 ? maxTimeout : TIMEOUT;
     this.member = DistantMember.at(system, process);
     Remote remote = new Remote();
     this.members = new Members(remote, remote, timeout);
   }
 
-  /** Lets the code behind the HTTP routes work on this member, so both bindings behave alike. */
+  /** Adapts the remote member to {@link Members}, which the HTTP routes also use, so that both transports behave alike. */
   private final class Remote implements Members.Group, MemberLocations {
     @Override
     public CompletionStage<RaftStatus> status() {
@@ -120,10 +120,10 @@ final class ArteryAdmin implements Admin {
                     silent.onAnswered(process);
                   }
                 });
-    if (isSilent) { // It was still asked, so a long command notices when it is back.
+    if (isSilent) { // The request was still sent, to detect when the process is back.
       throw RequestFailedException.noAnswer(false, "");
     }
-    // A status has the addresses of the log. Only an explanation says where the members are now.
+    // A status has the addresses stored in the log. Only an explanation has the current ones.
     CompletionStage<Explanation> why = member.why(group, timeout);
     return NodeStatus.of(await(answer), await(why).status().configuration());
   }
@@ -162,7 +162,7 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
   }
 
-  /** The group has to confirm that it lacks the member, because its removal may be uncommitted. */
+  /** If the member is not found, the group must confirm that, because an earlier removal may still be uncommitted. */
   @Override
   public Membership remove(String id) {
     try {
@@ -213,7 +213,7 @@ final class ArteryAdmin implements Admin {
     return new JsonFields(reply.body());
   }
 
-  /** Only reads time out with an exception. A change that does is reported in its outcome. */
+  /** Waits for the result. A read that times out throws, whereas a change reports a timeout in its outcome. */
   static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();

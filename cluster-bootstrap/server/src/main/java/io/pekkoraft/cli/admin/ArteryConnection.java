@@ -36,16 +36,15 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group in an application, found by the Artery address of one of them. Runs a
- * small actor system until it is closed.
+ * A connection to an application, through the Artery address of one of its processes. Runs a small actor system until it is closed.
  */
 public final class ArteryConnection implements AutoCloseable {
-  private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
-  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
-  private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
-  /** What {@code run-cluster} and the runnable node call theirs. */
-  private static final String USUAL_SYSTEM = "pekko-raft";
+  /** The actor system name that {@code run-cluster} and the server use. */
+  private static final String DEFAULT_SYSTEM = "pekko-raft";
 
   private static final Pattern MEMBER =
       Pattern.compile(
@@ -53,20 +52,19 @@ public final class ArteryConnection implements AutoCloseable {
 
   private final ActorSystem<Void> system;
   private final String hostAndPort;
-  private final Duration patience;
+  private final Duration requestTimeout;
 
-  private ArteryConnection(ActorSystem<Void> system, String hostAndPort, Duration patience) {
-    this.patience = patience;
+  private ArteryConnection(ActorSystem<Void> system, String hostAndPort, Duration requestTimeout) {
+    this.requestTimeout = requestTimeout;
     this.system = system;
     this.hostAndPort = hostAndPort;
   }
 
-  // --- an actor system for a moment
 
   /**
    * @param member {@code HOST:PORT} or {@code SYSTEM@HOST:PORT}
    * @param file the configuration of the application, for TLS; null for the one on the class path
-   * @param wait how long an answer is worth waiting for
+   * @param wait the longest time to wait for an answer
    */
   public static ArteryConnection open(String member, @Nullable Path file, Duration wait) {
     Matcher parts = parts(member);
@@ -75,7 +73,7 @@ public final class ArteryConnection implements AutoCloseable {
     return new ArteryConnection(
         ActorSystem.create(Behaviors.empty(), RemoteAdmin.SEEKER, settings),
         hostAndPort,
-        wait.compareTo(ANSWERS_WITHIN) < 0 ? wait.plusNanos(1) : ANSWERS_WITHIN);
+        wait.compareTo(MAX_REQUEST_TIMEOUT) < 0 ? wait.plusNanos(1) : MAX_REQUEST_TIMEOUT);
   }
 
   private static Matcher parts(String member) {
@@ -89,7 +87,7 @@ public final class ArteryConnection implements AutoCloseable {
     return parts;
   }
 
-  /** This machine's address on the way to the member, at which that can answer. */
+  /** Returns the local address that routes to the member. The member sends its replies there. */
   private static InetAddress hostSeenFrom(Matcher member) {
     String host = member.group("host");
     String place = host + ':' + member.group("port");
@@ -97,7 +95,7 @@ public final class ArteryConnection implements AutoCloseable {
       InetAddress there = InetAddress.getByName(host);
       socket.connect(
           new InetSocketAddress(there, Integer.parseInt(member.group("port"))),
-          (int) CONNECTS_WITHIN.toMillis());
+          (int) CONNECT_TIMEOUT.toMillis());
       return socket.getLocalAddress();
     } catch (UnknownHostException unknown) {
       throw notFound("there is no host " + host);
@@ -119,15 +117,14 @@ public final class ArteryConnection implements AutoCloseable {
       system
           .getWhenTerminated()
           .toCompletableFuture()
-          .get(ENDS_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+          .get(TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException slow) {
-      // It ends with the process.
+      // The actor system ends when the process exits.
     }
   }
 
-  // --- who is there
 
   /**
    * Returns the groups that have a member in the process.
@@ -140,7 +137,7 @@ public final class ArteryConnection implements AutoCloseable {
     if (found.groups().all().isEmpty()) {
       throw notFound("the process at " + hostAndPort + " is a member of no group");
     }
-    return new ProcessGroups(system, found.process(), found.groups(), patience, grace);
+    return new ProcessGroups(system, found.process(), found.groups(), requestTimeout, grace);
   }
 
   /**
@@ -167,7 +164,7 @@ public final class ArteryConnection implements AutoCloseable {
   /** The result is empty if the group has been deleted meanwhile. */
   private CompletableFuture<Optional<GroupsSummary.Row>> row(DistantMember process, String group) {
     return process
-        .status(group, patience)
+        .status(group, requestTimeout)
         .thenApply(status -> Optional.of(GroupsSummary.Row.of(status)))
         .exceptionallyCompose(
             failure ->
@@ -178,7 +175,7 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Has the process form groups, as {@link RemoteQuestion.Init} says.
+   * Asks the process to form groups. See {@link RemoteQuestion.Init}.
    *
    * @param member as for {@link #open}
    */
@@ -187,7 +184,7 @@ public final class ArteryConnection implements AutoCloseable {
     RemoteAnswer answer =
         await(
             RemoteAdmin.of(system)
-                .ask(process, new RemoteQuestion.Init(groups, timeout), timeout.plus(ENDS_WITHIN))
+                .ask(process, new RemoteQuestion.Init(groups, timeout), timeout.plus(TERMINATION_TIMEOUT))
                 .exceptionallyCompose(
                     silent ->
                         CompletableFuture.failedFuture(
@@ -236,7 +233,7 @@ public final class ArteryConnection implements AutoCloseable {
   private record Located(String process, RemoteAnswer.Groups groups) {}
 
   private Located locate(String member) {
-    String name = Optional.ofNullable(parts(member).group("system")).orElse(USUAL_SYSTEM);
+    String name = Optional.ofNullable(parts(member).group("system")).orElse(DEFAULT_SYSTEM);
     String process = "pekko://" + name + '@' + hostAndPort;
     Object found = await(first(process));
     if (found instanceof String presented) {
@@ -244,19 +241,19 @@ public final class ArteryConnection implements AutoCloseable {
       found =
           await(
               RemoteAdmin.of(system)
-                  .ask(process, new RemoteQuestion.Groups(), patience)
+                  .ask(process, new RemoteQuestion.Groups(), requestTimeout)
                   .toCompletableFuture());
     }
     return new Located(process, (RemoteAnswer.Groups) found);
   }
 
-  /** The groups there; or, if the process has another name, its address; or why there are none. */
+  /** Completes with the groups of the process, or with its real address if its actor system has another name. Fails if the process does not answer or does not run pekko-raft. */
   private CompletableFuture<Object> first(String process) {
     RemoteAdmin questions = RemoteAdmin.of(system);
     CompletableFuture<Object> first = new CompletableFuture<>();
     var unusedAnswer =
         questions
-            .ask(process, new RemoteQuestion.Groups(), patience)
+            .ask(process, new RemoteQuestion.Groups(), requestTimeout)
             .whenComplete(
                 (groups, failure) -> {
                   if (failure == null) {
@@ -270,7 +267,7 @@ public final class ArteryConnection implements AutoCloseable {
         Patterns.ask(
                 Adapter.toClassic(system).actorSelection(process + "/system/" + RemoteAdmin.NAME),
                 new Identify(process),
-                patience)
+                requestTimeout)
             .thenAccept(
                 answer -> {
                   if (answer instanceof ActorIdentity identity
@@ -298,13 +295,13 @@ public final class ArteryConnection implements AutoCloseable {
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
       if (cause instanceof TimeoutException) {
-        throw notFound(silence());
+        throw notFound(noAnswerMessage());
       }
       throw refusal.apply(String.valueOf(cause == null ? failed : cause.getMessage()));
     }
   }
 
-  private String silence() {
+  private String noAnswerMessage() {
     return "no member of pekko-raft answers at "
         + hostAndPort
         + ". It has to be the port of its Artery, and it has to reach this machine. If it uses TLS,"

@@ -17,7 +17,7 @@ public record Deadline(long nanos) {
     return new Deadline(nanos + duration.toNanos());
   }
 
-  /** Returns the time until then, which is zero once it has passed. */
+  /** Returns the remaining time, or zero if the deadline has passed. */
   public Duration left() {
     return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
   }
@@ -26,7 +26,7 @@ public record Deadline(long nanos) {
     return left().isZero();
   }
 
-  /** Waits a moment before another attempt, and returns whether there is time for one. */
+  /** Sleeps briefly before a retry, and returns whether any time remains. */
   public boolean pause() {
     sleep(Math.min(PAUSE.toNanos(), left().toNanos()));
     return !hasPassed();
@@ -40,7 +40,7 @@ public record Deadline(long nanos) {
     }
   }
 
-  /** Takes the next element, or returns null if none has come by then. */
+  /** Takes the next element, or returns null if none arrives before the deadline. */
   public <T> @Nullable T poll(BlockingQueue<T> queue) {
     try {
       return queue.poll(left().toNanos(), TimeUnit.NANOSECONDS);

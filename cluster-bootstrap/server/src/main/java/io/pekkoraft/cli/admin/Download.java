@@ -21,15 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer over HTTP whose body is read as it arrives. Reading throws {@link
- * RequestFailedException} if the connection breaks or stays silent, so a frozen node cannot block
- * the reader, and the node's failures differ from those of a file that is being written.
+ * An HTTP response whose body is read as it arrives. A read throws {@link RequestFailedException} if the connection breaks or times out, so a frozen node cannot block the reader. The exception's type lets callers tell network failures from file errors.
  */
 public final class Download extends InputStream {
   private static final ByteBuffer END = ByteBuffer.allocate(0);
 
   private final HttpResponse<?> response;
-  private final Duration silence;
+  private final Duration readTimeout;
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
   private final Queue<ByteBuffer> buffers = new ArrayDeque<>();
@@ -37,15 +35,15 @@ public final class Download extends InputStream {
   private boolean ended;
 
   /**
-   * @param silence how long a read waits for more
+   * @param readTimeout how long a read waits for data
    */
-  Download(HttpResponse<Flow.Publisher<List<ByteBuffer>>> response, Duration silence) {
+  Download(HttpResponse<Flow.Publisher<List<ByteBuffer>>> response, Duration readTimeout) {
     this.response = response;
-    this.silence = silence;
+    this.readTimeout = readTimeout;
     response.body().subscribe(new Receiver());
   }
 
-  /** Leaves all work to the reader's thread, which asks for more when it has taken some. */
+  /** Queues each signal for the reader's thread, which requests the next chunk after taking one. */
   private final class Receiver implements Flow.Subscriber<List<ByteBuffer>> {
     @Override
     public void onSubscribe(Flow.Subscription started) {
@@ -65,7 +63,7 @@ public final class Download extends InputStream {
 
     @Override
     public void onError(Throwable failure) {
-      events.add(() -> breakOff(String.valueOf(failure.getMessage())));
+      events.add(() -> abort(String.valueOf(failure.getMessage())));
     }
 
     @Override
@@ -74,7 +72,7 @@ public final class Download extends InputStream {
     }
   }
 
-  private void breakOff(String why) {
+  private void abort(String why) {
     close();
     throw RequestFailedException.noAnswer(!response.request().method().equals("GET"), "")
         .withDetail("stopped answering: " + why);
@@ -111,9 +109,9 @@ public final class Download extends InputStream {
       } else if (ended) {
         return END;
       } else {
-        Runnable event = Deadline.in(silence).poll(events);
+        Runnable event = Deadline.in(readTimeout).poll(events);
         if (event == null) {
-          breakOff("nothing came for " + StatusTexts.duration(silence));
+          abort("nothing came for " + StatusTexts.duration(readTimeout));
         } else {
           event.run();
         }

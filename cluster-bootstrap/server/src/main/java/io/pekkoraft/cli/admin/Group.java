@@ -16,8 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 
 /**
- * The nodes that a command can ask: those that the user named, and the members that they name in
- * turn. It remembers them, so a long command can go on when the named nodes are gone.
+ * The nodes that a command can contact: those that the user named, and the members discovered through them. Discovered nodes are remembered, so a long command can continue when the named nodes are gone.
  */
 public final class Group {
   private final Duration grace;
@@ -32,24 +31,26 @@ public final class Group {
     this.grace = grace;
   }
 
-  /** Returns the group of nodes that serve HTTP, given by id. */
+  /** Creates a group from HTTP clients, keyed by node id. */
   public static Group of(Map<String, NodeClient> clients, Duration grace) {
     List<Node> nodes = new ArrayList<>();
     clients.forEach((id, client) -> nodes.add(new Node(id, new HttpAdmin(client), true)));
     return new Group(nodes, grace);
   }
 
-  /** Asks all nodes at once for their status. A frozen node delays this by the grace only. */
+  /** Asks all nodes for their status in parallel. A frozen node delays the result by at most the grace period. */
   public Survey survey() {
     return surveyUntil(node -> false);
   }
 
-  /** The same, but returns as soon as a node that answers is good enough. */
+  /** Like {@link #survey}, but returns as soon as an answering node satisfies the predicate. */
   public Survey surveyUntil(Predicate<Node> enough) {
     return surveyUntil(enough, NodeClient.TIMEOUT.plus(grace));
   }
 
   /**
+   * Surveys the nodes. The grace period starts with the first answer, because a short fixed deadline could expire during the first TLS handshake on a busy machine.
+   *
    * @param firstAnswer how long to wait if no node answers at all
    */
   public Survey surveyUntil(Predicate<Node> enough, Duration firstAnswer) {
@@ -108,8 +109,7 @@ public final class Group {
   }
 
   /**
-   * Treats a node as silent if it is in another group than the named ones. A member's address can
-   * lead to such a node, for example a loopback address of a group that is reached by a tunnel.
+   * Treats a node as unreachable if it belongs to a different group than the nodes that the user named. This can happen when a group is reached through a tunnel and its members advertise loopback addresses.
    */
   private AdminReply<NodeStatus> unlessForeign(AdminReply<NodeStatus> answer) {
     String incarnation = answer.value().map(NodeStatus::groupIncarnation).orElse("");
@@ -130,7 +130,7 @@ public final class Group {
         Optional.of(RequestFailedException.refused(RequestFailedException.NO_ANSWER, detail)));
   }
 
-  /** A node keeps the address at which it answered: its own may be unreachable from here. */
+  /** Adds the members that a node reports. A node that has already answered keeps its address, because its advertised address may be unreachable from this machine. */
   private static void addPeers(Node node, Map<String, Node> byAddress) {
     for (NodeStatus.Peer peer : node.status().orElseThrow().peers()) {
       if (byAddress.values().stream()

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * variables name their files. Safe to use from any thread.
  */
 public final class HttpAccess {
-  /** As the node itself has it: with both on one machine, one variable does for both. */
+  /** The server reads the same variable, so one setting serves both on the same machine. */
   static final String TOKEN_FILE = "PEKKO_RAFT_HTTP_TOKEN_FILE";
 
   private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";
@@ -37,7 +37,7 @@ public final class HttpAccess {
   private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
   private static final String HTTPS = "https";
 
-  /** Loading the JDK's trusted certificates would take longer than the rest of a short command. */
+  /** Has a dummy TLS context, because loading the JDK's trusted certificates would take longer than the rest of a short command. */
   private static final HttpClient PLAIN =
       builder()
           .sslContext(new SSLContext(null, null, "none") {})
@@ -62,14 +62,14 @@ public final class HttpAccess {
         .connectTimeout(Duration.ofSeconds(5));
   }
 
-  /** Null if the variable names none. */
+  /** Returns the file that an environment variable names, or null if the variable is unset or blank. */
   public @Nullable Path file(String variable) {
     String file = variables.get(variable);
     return file == null || file.isBlank() ? null : Path.of(file.strip());
   }
 
   /**
-   * Over HTTPS it takes only a certificate that names the host.
+   * Returns the client for a scheme. The HTTPS client verifies host names.
    *
    * @throws OperatorException if the files for HTTPS are needed, and cannot be used
    */
@@ -92,7 +92,7 @@ public final class HttpAccess {
     return secure;
   }
 
-  /** With the token, if there is one. */
+  /** Returns a request builder that carries the bearer token, if one is configured. */
   HttpRequest.Builder request(URI uri) {
     HttpRequest.Builder request = HttpRequest.newBuilder(uri);
     Path file = file(TOKEN_FILE);
@@ -107,7 +107,7 @@ public final class HttpAccess {
     }
   }
 
-  /** What to do about a request that has failed; empty if the node is just down, or slow. */
+  /** Returns advice for the user about a failed request; empty if the node is merely down or slow. */
   String advice(URI uri, IOException failure) {
     List<Throwable> causes =
         Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();

@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** Administers a runnable node through its HTTP routes. */
+/** Administers a server through its HTTP routes. */
 public record HttpAdmin(NodeClient client) implements Admin {
-  /** For requests that take longer the larger the state is. */
+  /** The timeout for requests whose duration grows with the size of the state. */
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(70);
 
   @Override
@@ -86,7 +86,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
     return Membership.of(get("/members"));
   }
 
-  /** The verdict also comes with the status 503. An older node has no such route. */
+  /** Ignores the HTTP status, because a 503 response also contains a verdict. Older servers lack this route. */
   @Override
   public Optional<Health> health() {
     JsonFields answer = client.exchange(client.request("/health").build()).json();
@@ -104,7 +104,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
             "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
   }
 
-  /** Only what a verdict depends on is filled in. The routes do not tell the age of the state. */
+  /** Fills in only the fields that a verdict needs. The routes do not report the age of the state. */
   @Override
   public Explanation report() {
     Membership members = members();

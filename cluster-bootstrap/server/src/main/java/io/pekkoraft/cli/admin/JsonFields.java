@@ -35,7 +35,7 @@ public final class JsonFields {
   }
 
   /**
-   * @throws RequestFailedException if a field is missing that every node sends
+   * @throws RequestFailedException if the field is missing, which means that the sender is not a pekko-raft node
    */
   public JsonFields require(String name) {
     if (!has(name)) {

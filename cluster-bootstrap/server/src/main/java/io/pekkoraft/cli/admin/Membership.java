@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * The members of a group, as one of them knows them.
  *
  * @param changing true during a change of the voters
- * @param autopilot what it does or waits for; empty if there is nothing to say
+ * @param autopilot a description of the autopilot's current activity; may be empty
  */
 public record Membership(List<Entry> members, boolean changing, String autopilot) {
 
-  /** What a member does in the group. */
+  /** A member's role in the group. */
   public enum Part {
     LEADS,
     VOTES,
@@ -22,16 +22,16 @@ public record Membership(List<Entry> members, boolean changing, String autopilot
   }
 
   /**
-   * @param address for Artery; empty if the member has not joined yet
+   * @param address the Artery address; empty if the member has not joined yet
    * @param progress null unless the leader was asked
    */
   public record Entry(String id, Part part, String address, @Nullable Progress progress) {}
 
   /**
-   * How far a member is, as the leader sees it.
+   * A member's replication progress, as the leader sees it.
    *
-   * @param lacks the number of log entries that it is not known to have
-   * @param snapshotBytes the rest of a snapshot that is on its way to it
+   * @param lacks the number of log entries that the member has not acknowledged
+   * @param snapshotBytes the remaining bytes of a snapshot that is being sent to the member
    */
   public record Progress(boolean answers, long lacks, long snapshotBytes) {
     public String inWords() {

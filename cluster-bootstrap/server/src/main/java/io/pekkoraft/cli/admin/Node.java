@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A node of a group, and what it said in a {@link Survey}.
+ * A node of a group, with its answer to a {@link Survey}.
  *
  * @param id empty as long as only its address is known
- * @param named true if the user named it, false if another member did
- * @param status empty if it gave none
- * @param failure why it gave none
+ * @param named true if the user named the node, false if it was discovered through another member
+ * @param status empty if the status request has not succeeded
+ * @param failure the reason why the status is empty
  */
 public record Node(
     String id,
@@ -35,7 +35,7 @@ public record Node(
     return status.isPresent();
   }
 
-  /** Returns whether it answered with such a status. */
+  /** Returns whether the node answered with a status that satisfies the predicate. */
   public boolean says(Predicate<NodeStatus> what) {
     return status.filter(what).isPresent();
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to one node over HTTP or HTTPS. Safe to use from any thread. */
 public final class NodeClient {
-  /** A node answers within five seconds by default, even if it has to refuse. */
+  /** Longer than the five seconds within which a server answers or refuses a request by default. */
   public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private static final Pattern NAMED = Pattern.compile("(?i)(?:(https?)://)?([^/@?#\\s]+)/?");
@@ -80,12 +80,12 @@ public final class NodeClient {
     return scheme + "://" + address;
   }
 
-  /** Returns a client for another node, which is never asked with less protection. */
+  /** Returns a client for another node. It keeps the scheme, so HTTPS is never downgraded to HTTP. */
   NodeClient at(String otherAddress) {
     return new NodeClient(scheme + "://" + otherAddress, access);
   }
 
-  /** Returns the node's status; empty if it gives none. */
+  /** Returns the node's status; empty if the request fails. */
   public Optional<NodeStatus> status() {
     try {
       return Optional.of(new HttpAdmin(this).status());
@@ -116,7 +116,7 @@ public final class NodeClient {
     return answer;
   }
 
-  /** The same, but returns an error too. */
+  /** Like {@link #send}, but returns an error response instead of throwing. */
   Download exchange(HttpRequest request) {
     try {
       return new Download(
@@ -143,17 +143,17 @@ public final class NodeClient {
         : RequestFailedException.refused("NoNode", detail);
   }
 
-  /** Writes a key. The future has any answer as it is, and fails if there is none. */
+  /** Writes a key. The future completes with the response, whatever its status, and fails if no response arrives. */
   public CompletableFuture<HttpResponse<String>> put(String key, byte[] value) {
     return sendAsync(request("/kv/" + encoded(key)).PUT(BodyPublishers.ofByteArray(value)));
   }
 
-  /** Reads a key, in the same way. */
+  /** Reads a key. The future completes as for {@link #put}. */
   public CompletableFuture<HttpResponse<String>> get(String key) {
     return sendAsync(request("/kv/" + encoded(key)));
   }
 
-  /** Writes many keys with one request, in the same way. */
+  /** Writes many keys with one request. The future completes as for {@link #put}. */
   public CompletableFuture<HttpResponse<String>> putAll(Map<String, byte[]> pairs) {
     StringBuilder lines = new StringBuilder();
     pairs.forEach(
@@ -170,7 +170,7 @@ public final class NodeClient {
     return client.sendAsync(request.build(), BodyHandlers.ofString());
   }
 
-  /** Passes on every key and value that this node has applied, in the order of the keys. */
+  /** Passes every key and value of the node's local state to the consumer, in key order. */
   public void readLocal(BiConsumer<String, byte[]> consumer) throws IOException {
     try {
       readLocal("", consumer);
@@ -180,7 +180,7 @@ public final class NodeClient {
   }
 
   /**
-   * The same for the keys with a prefix.
+   * Passes the local keys that have the prefix, and their values, to the consumer.
    *
    * @throws RequestFailedException if the node does not send all of them
    */

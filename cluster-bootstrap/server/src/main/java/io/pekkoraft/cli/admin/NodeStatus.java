@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a node says of itself.
+ * The status that a node reports.
  *
- * @param groupIncarnation tells its group from all others; empty while it has none
- * @param version of the product; empty if the node does not say
- * @param pid its process id; 0 if it does not say
- * @param role in lower case
- * @param witness true if it votes and keeps no data
- * @param leader the leader's id; empty if it knows of none
- * @param reason what is wrong, such as why there is no leader; empty if nothing is
- * @param stopped true if it has stopped applying commands
- * @param removed true if it knows that it was removed from the group
- * @param peers the members and the leader, as far as it knows them
+ * @param groupIncarnation the unique id of the node's group; empty until the group has formed
+ * @param version the product version; empty if not reported
+ * @param pid the process id; 0 if not reported
+ * @param role the Raft role, in lower case
+ * @param witness true if the member votes but stores no data
+ * @param leader the leader's id; empty if no leader is known
+ * @param reason a description of the current problem, such as why there is no leader; may be empty
+ * @param stopped true if the member has stopped applying commands
+ * @param removed true if the member knows that it was removed from the group
+ * @param peers the members and the leader that the node knows
  */
 public record NodeStatus(
     String node,
@@ -38,9 +38,9 @@ public record NodeStatus(
     List<Peer> peers) {
 
   /**
-   * Where a member is. Either address is empty if it is unknown.
+   * The addresses of a member. An unknown address is empty.
    *
-   * @param address for Artery
+   * @param address the Artery address
    */
   public record Peer(String id, String address, String http) {
     static Peer of(JsonFields json) {

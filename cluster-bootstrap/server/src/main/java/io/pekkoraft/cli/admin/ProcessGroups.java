@@ -25,44 +25,44 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that have a member in one process of an application. */
+/** The groups that have a member in one process of an application. The tool iterates over them itself, because a process of 0.3.0 would not understand a request for all groups. */
 public final class ProcessGroups {
-  /** How many groups are asked at the same time. These are few enough for the queues of Artery. */
+  /** The number of groups that are contacted concurrently. Small enough for Artery's queues. */
   public static final int AT_ONCE = 20;
 
   static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
 
   /** A process waits up to this long for the journal before it answers with its inventory. */
-  private static final Duration INVENTORY_TAKES = Duration.ofSeconds(1);
+  private static final Duration INVENTORY_DELAY = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
   private final String process;
   private final RemoteAnswer.Groups names;
-  private final Duration patience;
+  private final Duration maxTimeout;
   private final Duration grace;
   private final SilentProcesses silent;
   private @Nullable RemoteAnswer inventory;
 
   /**
-   * @param patience no request takes longer
+   * @param maxTimeout the upper limit for the timeout of each request
    * @param grace as for a {@link Group}
    */
   ProcessGroups(
       ActorSystem<?> system,
       String process,
       RemoteAnswer.Groups names,
-      Duration patience,
+      Duration maxTimeout,
       Duration grace) {
     this.system = system;
     this.process = process;
     this.names = names;
-    this.patience = patience;
+    this.maxTimeout = maxTimeout;
     this.grace = grace;
     this.silent = new SilentProcesses(grace);
     silent.onAnswered(process);
   }
 
-  /** Returns whether a command for all groups concerns more than one. */
+  /** Returns whether a command without {@code --group} covers more than one group. */
   public boolean areSeveral() {
     return names.all().size() > 1 || placementGroup().isPresent();
   }
@@ -75,7 +75,7 @@ public final class ProcessGroups {
   }
 
   /**
-   * @param wanted empty for the first group
+   * @param wanted the group's name, or empty for the first group
    */
   public Group one(String wanted) {
     if (wanted.isEmpty() || names.all().contains(wanted)) {
@@ -94,7 +94,7 @@ public final class ProcessGroups {
     return elsewhere;
   }
 
-  /** Returns the groups by name, and the journal's partitions wherever they are placed. */
+  /** Returns the process's groups and all journal partitions, including those placed on other nodes, by name. */
   public Map<String, Group> all() {
     Map<String, Group> groups = new LinkedHashMap<>();
     placementGroup().map(this::placedBy).ifPresent(groups::putAll);
@@ -102,7 +102,7 @@ public final class ProcessGroups {
     return groups;
   }
 
-  /** Returns the groups whose members no placement chooses. The coordination group comes last. */
+  /** Returns the groups that the journal's placement does not manage. The coordination group comes last. */
   Map<String, Group> unplaced() {
     String placement = placementGroup().orElse("");
     Map<String, Group> groups = new LinkedHashMap<>();
@@ -112,9 +112,9 @@ public final class ProcessGroups {
     return groups;
   }
 
-  /** Asks all processes that this one knows of, directly or through others, for their groups. */
+  /** Collects the groups of all processes that can be discovered from this process. */
   public ApplicationGroups ofApplication() {
-    Duration timeout = Collections.min(List.of(patience, grace.plus(INVENTORY_TAKES)));
+    Duration timeout = Collections.min(List.of(maxTimeout, grace.plus(INVENTORY_DELAY)));
     BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
     // A process of 0.3.0 has no inventory, and is found as a member of a group.
     List<String> own = List.copyOf(unplaced().keySet());
@@ -141,8 +141,7 @@ public final class ProcessGroups {
   }
 
   /**
-   * Another installation may have got the address of a former member. Its groups have the names of
-   * ours, but none has the same identity.
+   * Returns the processes of other installations, which may have taken over the address of a former member. Their groups have the same names as this process's groups, but different identities.
    */
   private Set<String> foreignIn(BackupSurvey survey) {
     Set<String> same = new HashSet<>();
@@ -168,7 +167,7 @@ public final class ProcessGroups {
         system,
         admin.address(),
         new RemoteAnswer.Groups(admin.groupsOfProcess(), ""),
-        patience,
+        maxTimeout,
         grace);
   }
 
@@ -182,7 +181,7 @@ public final class ProcessGroups {
     return AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess());
   }
 
-  /** Returns the groups that are meant for every member process. For 0.3.0 these are all. */
+  /** Returns the groups that every member process should run. For a process of 0.3.0, returns all its groups. */
   public Set<String> meantForAll() {
     return inventory() instanceof RemoteAnswer.Inventory
             && ask(new RemoteQuestion.Founding(List.of(), Map.of()))
@@ -191,7 +190,7 @@ public final class ProcessGroups {
         : Set.copyOf(names.all());
   }
 
-  /** Returns the nodes on which the journal is placed; empty if all members store all of it. */
+  /** Returns the journal's storage nodes; empty if every member stores the whole journal. */
   Optional<StorageNodes> storageNodes() {
     Optional<String> placement = placementGroup();
     if (placement.isEmpty()) {
@@ -207,7 +206,7 @@ public final class ProcessGroups {
     }
   }
 
-  /** Asks the storage nodes. A partition that none of them names is a group that never answers. */
+  /** Finds the partitions by asking the storage nodes. A partition that no node reports is still included, and appears as unreachable. */
   private Map<String, Group> placedBy(String placement) {
     Map<String, List<Node>> holders = holdersAmong(placement);
     holders.keySet().removeIf(name -> !placementGroupOf(name).equals(placement));
@@ -246,7 +245,7 @@ public final class ProcessGroups {
   }
 
   /**
-   * An application's own group can have such a name too. With 0.3.0, only names tell them apart.
+   * Returns whether the group is the journal's placement group, and not an application's group with the same suffix. A process of 0.3.0 has no inventory, so the partitions are then recognized by their names.
    */
   private boolean placesJournal(String name) {
     return inventory() instanceof RemoteAnswer.Inventory known
@@ -254,7 +253,7 @@ public final class ProcessGroups {
         : !placedBy(name).isEmpty();
   }
 
-  /** A process of 0.3.0 answers with its groups instead. */
+  /** Returns the cached inventory of the process. A process of 0.3.0 answers with its list of groups instead. */
   private RemoteAnswer inventory() {
     if (inventory == null) {
       inventory = ask(new RemoteQuestion.Inventory());
@@ -263,7 +262,7 @@ public final class ProcessGroups {
   }
 
   private RemoteAnswer ask(RemoteQuestion question) {
-    return await(RemoteAdmin.of(system).ask(process, question, patience));
+    return await(RemoteAdmin.of(system).ask(process, question, maxTimeout));
   }
 
   private <T> T await(CompletionStage<T> answer) {
@@ -283,10 +282,10 @@ public final class ProcessGroups {
   }
 
   private Node node(String at, String group) {
-    return new Node("", new ArteryAdmin(system, at, group, patience, silent), true);
+    return new Node("", new ArteryAdmin(system, at, group, maxTimeout, silent), true);
   }
 
-  /** Returns the groups that have this member, or do not say who their members are. */
+  /** Returns the groups that contain this member, or whose members are unknown. */
   public static Map<String, Group> mayHave(String id, Map<String, Group> groups) {
     Map<String, Group> found = new LinkedHashMap<>(groups);
     inEach(groups, (name, group) -> group.survey().members())

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A request was refused, or got no answer. The message is for people. */
+/** Thrown if a request was refused or got no answer. The message is shown to the user. */
 public final class RequestFailedException extends RuntimeException {
   public static final String NO_ANSWER = "NoAnswer";
 
@@ -19,7 +19,7 @@ public final class RequestFailedException extends RuntimeException {
   private final String done;
   private final String advice;
 
-  /** The arguments are the fields of a failure in JSON. A newer node may send unknown words. */
+  /** The arguments are the fields of a JSON error response. They are strings, because a newer node may send unknown values. */
   public RequestFailedException(String outcome, String done, String detail) {
     this(outcome, done, detail, detail);
   }
@@ -37,7 +37,7 @@ public final class RequestFailedException extends RuntimeException {
   }
 
   /**
-   * @param advice what to do about it; empty if the node is just down or slow
+   * @param advice advice for the user; empty if the node is merely down or slow
    */
   static RequestFailedException noAnswer(boolean wasSent, String advice) {
     return new RequestFailedException(
@@ -47,18 +47,18 @@ public final class RequestFailedException extends RuntimeException {
         advice);
   }
 
-  /** Returns the failure of a wait that was interrupted, and keeps the thread's flag set. */
+  /** Returns the failure of an interrupted wait, and restores the thread's interrupt flag. */
   public static RequestFailedException interrupted() {
     Thread.currentThread().interrupt();
     return new RequestFailedException("Interrupted", MembersResponse.MAY_BE_DONE, "interrupted");
   }
 
-  /** Returns a fixed word for programs. */
+  /** Returns a stable, machine-readable error code. */
   public String outcome() {
     return outcome;
   }
 
-  /** Returns one of the words of {@link Cause#done}. */
+  /** Returns whether the request took effect, as one of the values of {@link Cause#done}. */
   public String done() {
     return done;
   }
@@ -67,7 +67,7 @@ public final class RequestFailedException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** Returns what is known beyond the fact that a node is silent; empty if it is just down. */
+  /** Returns advice for the user; empty if the node is merely down. */
   public String advice() {
     return advice;
   }
@@ -96,14 +96,14 @@ public final class RequestFailedException extends RuntimeException {
         || Stream.of(Cause.values()).filter(this::is).anyMatch(Cause::isTemporary);
   }
 
-  /** Returns this failure as the last of several attempts, of which any may have had an effect. */
+  /** Combines this failure with that of an earlier attempt, which may have taken effect. */
   public RequestFailedException after(@Nullable RequestFailedException earlier) {
     return earlier != null && (earlier.mayBeDone() || done.equals(MembersResponse.NOT_DONE))
         ? new RequestFailedException(outcome, earlier.done, detail())
         : this;
   }
 
-  /** Names the node if it was silent. A refusal speaks for itself. */
+  /** Adds the node's name to the message if the node did not answer. A refusal is returned unchanged. */
   public RequestFailedException at(Node node) {
     return is(NO_ANSWER) ? withDetail(node.name() + " " + detail()) : this;
   }

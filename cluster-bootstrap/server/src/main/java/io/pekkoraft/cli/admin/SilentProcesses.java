@@ -6,8 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the processes that have never answered, so that a command for a thousand groups does
- * not wait for a dead one in each of them. Safe to use from any thread.
+ * Remembers the processes that have never answered, so that a command for many groups does not wait for the same dead process once per group. Thread-safe.
  */
 final class SilentProcesses {
   private final Duration grace;

@@ -21,11 +21,10 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Takes nodes out of the journal's placement, and back in. It only marks them in the table, and the
- * placement moves the replicas. Its client ends with the {@link ArteryConnection}.
+ * Retires and reinstates the journal's storage nodes. This class only updates the placement table; the placement then moves the replicas. Usable until the {@link ArteryConnection} is closed.
  */
 public final class StorageNodes {
-  /** A request gets this long even at the deadline, so that a failure has its true reason. */
+  /** The minimum timeout, which also applies near the deadline, so that a timeout does not hide the real cause of a failure. */
   private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
 
   private final TableClient client;
@@ -44,7 +43,7 @@ public final class StorageNodes {
         deadline);
   }
 
-  /** Waits until a node that has joined can take the replicas of another, if that has any. */
+  /** Waits until {@code next} is a storage node, or {@code old} has no replicas. */
   public void awaitSuccessor(String old, String next, Deadline deadline) {
     do {
       PlacementTable table = update(UnaryOperator.identity(), deadline);
@@ -91,7 +90,7 @@ public final class StorageNodes {
         || table.partitions().keySet().stream().anyMatch(name -> table.hasOrGets(node, name));
   }
 
-  /** A partition whose leader has not reported yet may be on any node. */
+  /** Returns the partitions that the node may store, including all whose leader has not reported yet. */
   private static List<String> storedBy(NodeId node, PlacementTable table) {
     Set<String> reported = table.partitions().keySet();
     return Stream.concat(

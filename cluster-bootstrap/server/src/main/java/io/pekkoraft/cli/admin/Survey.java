@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** What the nodes of a group said of themselves at one time. */
+/** The result of asking all nodes of a group for their status. */
 public record Survey(List<Node> nodes) {
 
   /** Keeps one node for each id, and drops former members that the user did not name. */
@@ -52,7 +52,7 @@ public record Survey(List<Node> nodes) {
     return nodes.stream().flatMap(node -> node.status().stream()).toList();
   }
 
-  /** Returns the id of the node that says it leads, in the highest term; empty if none does. */
+  /** Returns the id of the node that claims leadership in the highest term; empty if there is none. */
   public String leader() {
     return statuses().stream()
         .filter(NodeStatus::leads)
@@ -79,7 +79,7 @@ public record Survey(List<Node> nodes) {
         .orElse("");
   }
 
-  /** Returns the members, as the leader knows them, or else the first member that answers. */
+  /** Returns the membership that the leader reports, falling back to the first other member that answers. */
   public Optional<Membership> members() {
     for (Node node : leaderFirst()) {
       List<Membership> answer = AdminReply.values(AdminReply.ofAll(List.of(node), Admin::members));
@@ -90,7 +90,7 @@ public record Survey(List<Node> nodes) {
     return Optional.empty();
   }
 
-  /** Takes the verdict of a member, preferably the leader, or else derives it as a member would. */
+  /** Returns a member's verdict, preferably the leader's. If the member provides none, the verdict is computed here by the same rules. */
   public Health health() {
     if (answering().isEmpty()) {
       return new Health(
@@ -126,20 +126,20 @@ public record Survey(List<Node> nodes) {
         AdminReply.later(node, Admin::report).thenApply(reply -> reply.value().orElseThrow());
   }
 
-  /** Returns whether the leader says so. A removed node need not know it. */
+  /** Returns whether the leader's member list lacks this id. A removed node may not know of its own removal. */
   public boolean isNoMember(String id) {
     List<String> members = status(leader()).map(NodeStatus::members).orElse(List.of());
     return !id.isEmpty() && !members.isEmpty() && !members.contains(id);
   }
 
-  /** Returns what to say of a node that gave no status. */
+  /** Returns the text to print for a node that did not report its status. */
   public String silence(Node node) {
     return isNoMember(node.id())
         ? advised("does not answer, and is no member", List.of(node))
         : node.failure().detail();
   }
 
-  /** Appends to the words what is known of why these nodes are silent. */
+  /** Appends the advice from each node's failure to a message. */
   public static String advised(String words, List<Node> nodes) {
     return nodes.stream()
         .map(node -> node.failure().advice())
@@ -147,7 +147,7 @@ public record Survey(List<Node> nodes) {
         .reduce(words, (said, advice) -> said + "; " + advice);
   }
 
-  /** Returns {@link #noAnswer} in the released words, which do not list the nodes. */
+  /** Returns {@link #noAnswer} with the message of earlier releases, which does not list the nodes. */
   public RequestFailedException briefNoAnswer() {
     boolean isOneAddress = nodes.size() == 1 && nodes.get(0).id().isEmpty();
     return noAnswer()
@@ -172,7 +172,7 @@ public record Survey(List<Node> nodes) {
             .collect(Collectors.joining("; ", "no node answers (", ")")));
   }
 
-  /** Returns why there is no leader, in the words of a node that was not removed. */
+  /** Returns the reason why there is no leader, as reported by a node that was not removed. */
   public String reason() {
     return statuses().stream()
         .filter(status -> !status.removed())

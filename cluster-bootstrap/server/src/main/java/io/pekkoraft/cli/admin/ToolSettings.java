@@ -12,8 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of the tool's own actor system. Of an application's configuration it takes only
- * how its processes connect, so the tool never becomes a node, whatever is on its class path.
+ * The configuration of the tool's own actor system. Only transport settings are taken from the application's configuration, so the tool never starts a node, whatever is on its class path.
  */
 final class ToolSettings {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
@@ -21,7 +20,7 @@ final class ToolSettings {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
 
-  /** System properties and a library's {@code reference.conf} must not change these either. */
+  /** Settings that override all other sources, including system properties and any {@code reference.conf}. */
   private static final String FIXED =
       """
       pekko {
@@ -46,7 +45,7 @@ final class ToolSettings {
 
   /**
    * @param file the application's configuration; null for the one that the application would load
-   * @param here this machine's address on the way to the members
+   * @param here the local address that routes to the members
    * @throws IllegalArgumentException if a setting that the tool needs cannot be read
    */
   static Config of(@Nullable Path file, InetAddress here) {
@@ -88,7 +87,7 @@ final class ToolSettings {
       return plain;
     }
     Config secured = plain.withFallback(application.withOnlyPath(SSL).resolve());
-    // Members that verify host names must call back at the name that the certificate has.
+    // With host name verification, members must connect back to the name in the certificate.
     Config host = application.withOnlyPath(HOST);
     return host.isResolved() && isNameOf(host.getString(HOST), here)
         ? secured.withFallback(host)

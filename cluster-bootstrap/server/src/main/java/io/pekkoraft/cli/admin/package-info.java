@@ -1,5 +1,5 @@
 /**
- * How the commands reach a running group: {@link io.pekkoraft.cli.admin.Admin} with its bindings to
+ * Access to a running group for the commands: {@link io.pekkoraft.cli.admin.Admin} with its bindings to
  * HTTP and Artery, and {@link io.pekkoraft.cli.admin.Group}, which asks all members at once.
  */
 @InternalApi

@@ -17,9 +17,9 @@ import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** The streams and the variables of a command. Safe to use from any thread. */
+/** The standard streams and environment variables of a command. Thread-safe. */
 public final class Console {
-  /** The scripts know it. {@code System.console()} tells only on some versions of Java. */
+  /** Set by the launch scripts, because {@code System.console()} detects a terminal only on some Java versions. */
   private final boolean terminal = Boolean.getBoolean("terminal");
 
   private final Map<String, String> variables;
@@ -72,7 +72,7 @@ public final class Console {
     return terminal;
   }
 
-  /** Prints a result: the value, of records, maps and lists, as JSON, or else the lines. */
+  /** Prints a result: the value as JSON with {@code --json}, and the lines otherwise. The value may consist of records, maps and lists. */
   public synchronized void result(Object value, List<String> lines) {
     clearProgress();
     (json ? List.of(Json.render(value)) : lines).forEach(out::println);
@@ -82,13 +82,13 @@ public final class Console {
     result(value, List.of(line));
   }
 
-  /** Prints a line for people. It goes to standard error if standard output is for programs. */
+  /** Prints a message for the user. It goes to standard error if standard output carries JSON or data. */
   public synchronized void say(String line) {
     clearProgress();
     (json || printsData ? err : out).println(line);
   }
 
-  /** Prints a line for people on standard error, where it does not disturb scripts. */
+  /** Prints a message for the user on standard error, where it does not disturb scripts. */
   public synchronized void note(String line) {
     clearProgress();
     err.println(line);
@@ -100,12 +100,12 @@ public final class Console {
     return "yes".equals(new BufferedReader(new InputStreamReader(in, UTF_8)).readLine());
   }
 
-  /** Reports a failure after a few words of introduction, and returns the usual exit code. */
+  /** Reports a failure, prefixed with the verdict, and returns {@link Subcommand#NOT_DONE}. */
   public synchronized int fail(String verdict, RequestFailedException failure) {
     return fail(failure, List.of(verdict + ": " + failure.detail()));
   }
 
-  /** Reports a failure as JSON, or else in exactly these lines. */
+  /** Reports a failure as JSON with {@code --json}, and as the given lines otherwise. */
   public synchronized int fail(RequestFailedException failure, List<String> lines) {
     if (json) {
       result(failure.fields(), List.of());
@@ -115,7 +115,7 @@ public final class Console {
     return Subcommand.NOT_DONE;
   }
 
-  /** Shows how far the work is. On a terminal it replaces the last such line. */
+  /** Prints a progress line. On a terminal, it replaces the previous progress line. */
   public synchronized void progress(String line) {
     if (line.equals(progress)) {
       return;
@@ -126,12 +126,12 @@ public final class Console {
     progress = line;
   }
 
-  /** Work that takes a while. */
+  /** A long-running task. */
   public interface Work<T, E extends Exception> {
     T run() throws E;
   }
 
-  /** Does work, and shows its progress from time to time. Short work shows none. */
+  /** Runs a task and prints its progress periodically. Nothing is printed for a short task. */
   public <T, E extends Exception> T during(Supplier<String> line, Work<T, E> work) throws E {
     AtomicBoolean working = new AtomicBoolean(true);
     Timer timer = new Timer("progress", true);
@@ -157,7 +157,7 @@ public final class Console {
     }
   }
 
-  /** Removes the line of progress from a terminal. */
+  /** Erases the progress line on a terminal. */
   public synchronized void clearProgress() {
     if (terminal && !progress.isEmpty()) {
       progressStream.print("\r" + " ".repeat(progress.length()) + "\r");

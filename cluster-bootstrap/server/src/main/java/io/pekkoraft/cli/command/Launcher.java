@@ -29,7 +29,7 @@ public final class Launcher {
 
   private Launcher() {}
 
-  /** Runs a command as a process that logs nothing unless the log level is set. */
+  /** Runs a command and exits the JVM. Logging is off unless the environment sets a log level. */
   public static void exit(Object command, String... arguments) {
     if (System.getenv(LOG_LEVEL) == null) {
       System.setProperty(LOG_LEVEL, "OFF");
@@ -125,7 +125,7 @@ public final class Launcher {
     return line;
   }
 
-  /** Options may stand before any word of the command: {@code raft --node HOST:PORT status}. */
+  /** Moves subcommand names to the front, so that users can put options first: {@code raft --node HOST:PORT status}. */
   private static String[] commandFirst(CommandLine line, String[] arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     CommandLine command = line;

@@ -40,12 +40,12 @@ public abstract class Subcommand {
     return false;
   }
 
-  /** Returns whether progress is part of standard output, because it was released that way. */
+  /** Returns whether progress goes to standard output, for compatibility with earlier releases. */
   protected boolean printsProgress() {
     return false;
   }
 
-  /** Returns the name that introduces a message about wrong use. */
+  /** Returns the name that prefixes a usage error. */
   protected String nameInErrors(String qualifiedName) {
     return qualifiedName;
   }

@@ -1,4 +1,4 @@
-/** What all commands share: parsing with picocli, output, progress and exit codes. */
+/** Code shared by all commands: parsing with picocli, output, progress and exit codes. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.cli.command;

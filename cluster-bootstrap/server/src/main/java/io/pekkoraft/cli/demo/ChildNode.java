@@ -12,23 +12,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** A node that runs as a process of ours, and ends with us. */
+/** A server that runs as a child process, and exits when this process does. */
 public final class ChildNode {
   private static final String MAIN = "io.pekkoraft.bootstrap.Main";
 
-  /** So begins what {@code Main} says when it gives up. */
-  private static final String COMPLAINS = "pekko-raft: ";
+  /** The prefix of the line that the server prints on a fatal error. */
+  private static final String ERROR_PREFIX = "pekko-raft: ";
 
   private final String id;
   private final Process process;
   private final Thread reader;
-  private final AtomicReference<String> complaint;
+  private final AtomicReference<String> lastError;
 
-  private ChildNode(String id, Process process, Thread reader, AtomicReference<String> complaint) {
+  private ChildNode(String id, Process process, Thread reader, AtomicReference<String> lastError) {
     this.id = id;
     this.process = process;
     this.reader = reader;
-    this.complaint = complaint;
+    this.lastError = lastError;
   }
 
   /**
@@ -37,7 +37,7 @@ public final class ChildNode {
    * @param configuration the file that all nodes share
    * @param data the node's own directory
    * @param maxHeap as for {@code -Xmx}
-   * @param output gets each line that the node writes, on a thread of its own
+   * @param output called on a separate thread with each line that the node prints
    */
   public static ChildNode start(
       String id, Path configuration, Path data, String maxHeap, Consumer<String> output)
@@ -47,11 +47,11 @@ public final class ChildNode {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx" + maxHeap,
             "-XX:+ExitOnOutOfMemoryError",
-            // Several JVMs on one machine, mostly for minutes: the compiler that optimizes more
-            // would take the processors from the nodes.
+            // Several short-lived JVMs share one machine, where the optimizing compiler would
+            // take CPU time from the nodes.
             "-XX:TieredStopAtLevel=1",
             collector(),
-            // JDK 24 and later warn of what Pekko uses; older ones ignore the property.
+            // JDK 24 and later warn about Pekko's use of Unsafe; older ones ignore the property.
             "-Dsun.misc.unsafe.memory.access=allow",
             "-cp",
             System.getProperty("java.class.path"),
@@ -66,25 +66,25 @@ public final class ChildNode {
                 id,
                 "PEKKO_RAFT_DATA_DIR",
                 data.toString(),
-                // Its input is a pipe from us: should we be killed, it ends.
+                // The child's input is a pipe, which closes even if this process is killed.
                 "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS",
                 "true"));
     Process process = builder.redirectErrorStream(true).start();
-    AtomicReference<String> complaint = new AtomicReference<>();
+    AtomicReference<String> lastError = new AtomicReference<>();
     Consumer<String> listener =
         line -> {
-          if (line.startsWith(COMPLAINS)) {
-            complaint.set(line.substring(COMPLAINS.length()));
+          if (line.startsWith(ERROR_PREFIX)) {
+            lastError.set(line.substring(ERROR_PREFIX.length()));
           }
           output.accept(line);
         };
     Thread reader = new Thread(() -> read(process, listener), "output of " + id);
     reader.setDaemon(true);
     reader.start();
-    return new ChildNode(id, process, reader, complaint);
+    return new ChildNode(id, process, reader, lastError);
   }
 
-  /** The garbage collector that this process was told to use: a JVM refuses to start with two. */
+  /** Returns the option for this process's garbage collector. The child must use the same one, because a JVM refuses to start if two are selected. */
   private static String collector() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.matches("-XX:[+-]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC"))
@@ -96,7 +96,7 @@ public final class ChildNode {
     try (BufferedReader lines = process.inputReader()) {
       lines.lines().forEach(output);
     } catch (IOException | UncheckedIOException ended) {
-      // The process is gone, and with it its output.
+      // The process has exited, so there is no more output.
     }
   }
 
@@ -112,56 +112,55 @@ public final class ChildNode {
     return process.isAlive();
   }
 
-  /** How it ended, for people: with a code, or by a signal. To be asked only once it has ended. */
+  /** Describes the exit code or the fatal signal. Call this only after the process has exited. */
   public String howItEnded() {
     int code = process.exitValue();
     return code > 128 ? "was killed by signal " + (code - 128) : "ended with exit code " + code;
   }
 
-  /** What it has said of that, as the end of a sentence; to be asked only then. */
+  /** Returns the node's error message, as a suffix for {@link #howItEnded}. Call this only after the process has exited. */
   String why() {
     joinReader(Duration.ofSeconds(1));
-    String said = complaint.get();
+    String said = lastError.get();
     return said == null ? "; its last lines above say why" : ": " + said;
   }
 
-  private void joinReader(Duration patience) {
+  private void joinReader(Duration timeout) {
     try {
-      reader.join(patience.toMillis());
+      reader.join(timeout.toMillis());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** As {@code kill -9}: without a chance to do anything. Returns when it is gone. */
+  /** Kills the process like {@code kill -9}, and waits until it has exited. */
   public void kill() {
     process.destroyForcibly();
     process.onExit().join();
   }
 
-  /** Tells it to stop, in good order. */
+  /** Asks the process to shut down gracefully. */
   public void stop() {
     process.destroy();
   }
 
   /**
-   * Waits for its end and the last of its output; kills it if that takes longer. Returns its exit
-   * code.
+   * Waits until the process has exited and its output has been read, and returns the exit code. Kills the process after the timeout.
    */
-  public int awaitEnd(Duration patience) throws InterruptedException {
-    if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+  public int awaitEnd(Duration timeout) throws InterruptedException {
+    if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
       process.destroyForcibly();
     }
     int code = process.waitFor();
-    reader.join(patience.toMillis());
+    reader.join(timeout.toMillis());
     return code;
   }
 
-  /** All of them at once, in parallel. */
-  static void stopAll(List<ChildNode> children, Duration patience) throws InterruptedException {
+  /** Stops the nodes in parallel, and waits until they have exited. */
+  static void stopAll(List<ChildNode> children, Duration timeout) throws InterruptedException {
     children.forEach(ChildNode::stop);
     for (ChildNode child : children) {
-      child.awaitEnd(patience);
+      child.awaitEnd(timeout);
     }
   }
 }

@@ -50,12 +50,12 @@ public final class ClusterFile {
 
   private record Entry(String id, String host, int port, int httpPort, boolean witness) {}
 
-  /** The names of that many nodes: a, b, c and so on. */
+  /** Returns the given number of node ids: a, b, c and so on. */
   static List<String> names(int nodes) {
     return IntStream.range(0, nodes).mapToObj(i -> String.valueOf((char) ('a' + i))).toList();
   }
 
-  /** The name for one more. */
+  /** Returns the first node id that is not taken. */
   static String unused(Set<String> taken) {
     return names(taken.size() + 1).stream()
         .filter(name -> !taken.contains(name))
@@ -63,24 +63,23 @@ public final class ClusterFile {
         .orElseThrow();
   }
 
-  /** Those that a start of the cluster concerns: that many, and all that have joined them. */
+  /** Returns the ids of the nodes to start: the initial nodes, and all that have joined since. */
   static List<String> nodes(Path file, int nodes) throws IOException {
     Set<String> ids = new LinkedHashSet<>(names(nodes));
     present(file).forEach(entry -> ids.add(entry.id()));
     return List.copyOf(ids);
   }
 
-  /** None while no node has data: a group that is yet to form would wait for all of them. */
+  /** Returns the file's entries, or none if no node has data, because a new group would wait for every listed node before it forms. */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }
 
   /**
-   * Writes the file. Nodes that have joined stay in it, and witnesses stay what they are, as long
-   * as any node has data.
+   * Writes the file. If any node has data, the nodes that have joined and the witness flags are preserved.
    *
-   * @param basePort the nodes talk to each other at this port and those after it
-   * @param baseHttpPort they serve HTTP at this port and those after it
+   * @param basePort the first node's remoting port; the other nodes use the following ports
+   * @param baseHttpPort the first node's HTTP port; the other nodes use the following ports
    */
   static void write(Path file, int nodes, int basePort, int baseHttpPort) throws IOException {
     List<Entry> before = present(file);
@@ -94,18 +93,17 @@ public final class ClusterFile {
   }
 
   /**
-   * Adds a node, at the ports after those of the others; one that is there keeps its own. Waits for
-   * other processes that add one.
+   * Adds a node with the next ports. A node that is already listed keeps its ports. A file lock serializes additions by different processes.
    */
   static void add(Path file, String id, boolean witness) throws IOException {
-    List<Entry> unusedYet = entries(file); // says what is wrong with it, and leaves no lock then
+    List<Entry> unusedYet = entries(file); // validates the file before a lock file is created
     try (FileChannel lock = FileChannel.open(file.resolveSibling(NAME + ".lock"), CREATE, WRITE)) {
       FileLock unused = lock.lock(); // until the channel is closed
-      addAlone(file, id, witness);
+      addWhileLocked(file, id, witness);
     }
   }
 
-  private static void addAlone(Path file, String id, boolean witness) throws IOException {
+  private static void addWhileLocked(Path file, String id, boolean witness) throws IOException {
     List<Entry> entries = new ArrayList<>(entries(file));
     for (int i = 0; i < entries.size(); i++) {
       Entry present = entries.get(i);
@@ -121,7 +119,7 @@ public final class ClusterFile {
     write(file, entries);
   }
 
-  /** Replaces the list of members. All else in the file is the user's, and stays. */
+  /** Replaces the list of members, and preserves the rest of the file. */
   private static void write(Path file, List<Entry> entries) throws IOException {
     String text = Files.isReadable(file) ? Files.readString(file) : FIRST_TEXT;
     String list = (text.contains("change-members") ? "" : ALLOWS_CHANGES) + list(entries);
@@ -129,8 +127,8 @@ public final class ClusterFile {
     String changed =
         old.find()
             ? old.replaceAll(Matcher.quoteReplacement(list))
-            : text + "\npekko-raft.node {\n" + list + "}\n"; // the later list counts
-    Path fresh = file.resolveSibling(NAME + ".new"); // somebody may be reading it
+            : text + "\npekko-raft.node {\n" + list + "}\n"; // overrides any earlier list
+            Path fresh = file.resolveSibling(NAME + ".new"); // readers must not see a partial file
     Files.writeString(fresh, changed);
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
@@ -157,15 +155,15 @@ public final class ClusterFile {
   }
 
   /**
-   * Where the nodes serve HTTP, by id.
+   * Returns an HTTP client for each node, by id.
    *
-   * @throws IOException if there is no such file, or something else is in it
+   * @throws IOException if the file is missing or malformed
    */
   static Map<String, NodeClient> read(Path file) throws IOException {
     return read(file, new HttpAccess(System.getenv()));
   }
 
-  /** They speak HTTPS if the file or the environment gives them a certificate. */
+  /** Returns a client for each node, which uses HTTPS if the file or the environment configures a server certificate. */
   public static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
     List<Entry> entries = entries(file);
     boolean secure = access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(file);

@@ -11,16 +11,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The nodes' directories in the one that they share: those that have an IDENTITY file. */
+/** Finds and wipes the nodes' data directories: the subdirectories of the cluster's directory that contain an IDENTITY file. */
 final class DataFiles {
   private DataFiles() {}
 
-  /** Whether any node has data there. */
+  /** Returns whether any node has a data directory. */
   static boolean exist(Path data) throws IOException {
     return !nodes(data).isEmpty();
   }
 
-  /** Those that somebody has open. */
+  /** Returns the data directories that a process has locked. */
   static List<Path> inUse(Path data) throws IOException {
     List<Path> used = new ArrayList<>();
     for (Path node : nodes(data)) {
@@ -39,7 +39,7 @@ final class DataFiles {
   /**
    * Wipes every node's directory in {@code data}, and nothing else.
    *
-   * @throws DirectoryInUseException if somebody has one of them open; then nothing is deleted
+   * @throws DirectoryInUseException if any directory is in use, in which case nothing is deleted
    */
   static void wipe(Path data) throws IOException {
     List<DirectoryStorage> locked = new ArrayList<>();
@@ -64,7 +64,7 @@ final class DataFiles {
     }
   }
 
-  /** Also what is in it, since a tool may look at a part alone. */
+  /** Locks a directory and its subdirectories, since a tool may have opened only a subdirectory. */
   private static void lock(Path node, List<DirectoryStorage> locked) throws IOException {
     for (Path file : all(node)) {
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -87,7 +87,7 @@ final class DataFiles {
     }
   }
 
-  /** A directory comes after what is in it. */
+  /** Lists a directory tree, with each directory after its contents. */
   private static List<Path> all(Path node) throws IOException {
     try (Stream<Path> files = Files.walk(node)) {
       return files.sorted(Comparator.reverseOrder()).toList();

@@ -20,16 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Runs a group on this machine, each node a process with a data directory of its own, and reports
- * who leads. Starts nothing again by itself: what happens when a node dies is what one wants to
- * see.
+ * Runs a group on this machine and reports its leader. Each node is a process with its own data directory. Dead nodes are not restarted, so that the user can watch how the group reacts.
  */
 final class DemoCluster {
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(400);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
-  /** Mostly they agree on a leader sooner. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  /** How long to wait for a leader before reporting problems. */
+  private static final Duration STARTUP_GRACE = Duration.ofSeconds(15);
 
   private static final String MAX_HEAP = "512m";
 
@@ -39,11 +37,11 @@ final class DemoCluster {
   private final List<ChildNode> children = new ArrayList<>();
   private final List<ChildNode> ended = new ArrayList<>();
 
-  /** Those that were no members when the group had a leader. */
+  /** The nodes that turned out not to be members once the group had a leader. */
   private final List<ChildNode> outsiders = new ArrayList<>();
 
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private String told = "";
+  private String lastReport = "";
   private volatile int exitCode;
 
   DemoCluster(RunClusterCommand options, Console console) {
@@ -85,7 +83,7 @@ final class DemoCluster {
     return watch(file);
   }
 
-  /** Before anything is written or deleted. */
+  /** Fails if a port or a data directory is in use. Must run before anything is written or deleted. */
   private void requireVacant(int nodes) throws IOException {
     Occupied occupied = Occupied.any(options, nodes);
     if (!occupied.what().isEmpty()) {
@@ -102,8 +100,7 @@ final class DemoCluster {
   }
 
   /**
-   * True once all members that run agree on a leader; false if none runs any more. Only they know
-   * who is one: a node that was removed, and has lost its data since, gives up too.
+   * Returns true once all running members agree on a leader, and false if all nodes have exited. The report of an exit is delayed until a leader can tell whether the node is a member, because a removed node that has lost its data is expected to exit.
    */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
@@ -117,7 +114,7 @@ final class DemoCluster {
       }
       boolean mayBeOutsider =
           statuses.leader().isEmpty()
-              && now - allLivedAt < PATIENCE.toNanos()
+              && now - allLivedAt < STARTUP_GRACE.toNanos()
               && children.stream().anyMatch(ChildNode::isAlive);
       for (ChildNode child : children) {
         boolean hasEnded = !child.isAlive() && !ended.contains(child);
@@ -140,7 +137,7 @@ final class DemoCluster {
         children.stream().filter(child -> statuses.isNoMember(child.id())).forEach(outsiders::add);
         return true;
       }
-      boolean late = now - start > PATIENCE.toNanos();
+      boolean late = now - start > STARTUP_GRACE.toNanos();
       if (late && statuses.leader().isEmpty() && !statuses.reason().isEmpty()) {
         report(statuses);
       }
@@ -175,7 +172,7 @@ final class DemoCluster {
             .allMatch(node -> node.says(status -> status.leader().equals(leader)));
   }
 
-  /** Others may be added to the file. */
+  /** Reports changes until shutdown. The file is read in each round, because nodes may join. */
   private int watch(Path file) throws IOException, InterruptedException {
     while (!pause()) {
       Survey statuses = survey(ClusterFile.read(file));
@@ -226,7 +223,7 @@ final class DemoCluster {
         : "Start it again in another terminal: " + commands.runNode(child.id());
   }
 
-  /** Says in one line who leads and how the others are, whenever that changes. */
+  /** Prints a line with the leader and each node's role, if that line has changed. */
   private void report(Survey statuses) {
     String leader = statuses.leader();
     StringBuilder line =
@@ -237,8 +234,8 @@ final class DemoCluster {
     List<Row> rows = statuses.named().stream().map(node -> row(node, statuses)).toList();
     rows.forEach(row -> line.append("  ").append(row.id()).append(' ').append(row.role()));
     String reason = leader.isEmpty() ? statuses.reason() : "";
-    if (!line.toString().equals(told)) {
-      told = line.toString();
+    if (!line.toString().equals(lastReport)) {
+      lastReport = line.toString();
       console.say("==> " + line + (reason.isEmpty() ? "" : "  (" + reason + ")"));
       event(Map.of("event", "status", "leader", leader, "reason", reason, "nodes", rows));
     }
@@ -291,13 +288,13 @@ final class DemoCluster {
     console.say(String.format(Locale.ROOT, "  %-66s # %s", command, what));
   }
 
-  /** True if it is time to stop. */
+  /** Waits for one poll interval, and returns true if shutdown has begun. */
   private boolean pause() throws InterruptedException {
-    return stopping.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    return stopping.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Nodes that were started again by hand are not this program's to end. */
-  private String whoStillRuns() {
+  /** Returns a note about the nodes that the user started manually, which this program does not stop. */
+  private String stillRunningNote() {
     try {
       Occupied occupied = Occupied.data(options.data);
       return occupied.what().isEmpty()
@@ -312,8 +309,7 @@ final class DemoCluster {
   }
 
   /**
-   * The last thing that runs, however this program was told to end; only the nodes that it started
-   * are ended.
+   * The shutdown hook. Stops only the nodes that this program started.
    */
   private void stop() {
     stopping.countDown();
@@ -323,11 +319,11 @@ final class DemoCluster {
     }
     console.say("stopping the nodes ...");
     try {
-      ChildNode.stopAll(started, STOP_PATIENCE);
+      ChildNode.stopAll(started, STOP_TIMEOUT);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    console.say("stopped." + whoStillRuns());
+    console.say("stopped." + stillRunningNote());
     event(Map.of("event", "stopped"));
     Runtime.getRuntime().halt(exitCode);
   }

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A node that joins the cluster of {@code bin/run-cluster}: lists it there, and starts it. Its
- * arguments are the cluster's file and the node's name, which is in the environment too.
+ * Adds a node to the cluster file of {@code bin/run-cluster}, and starts the node. The arguments are the file and the node's id, which must also be set in the environment.
  */
 public final class DemoJoiningNode {
   private static final int WRONG_USE = 2;

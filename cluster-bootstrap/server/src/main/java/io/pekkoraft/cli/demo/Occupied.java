@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 /**
  * Finds the data directories and ports of a demo cluster that another process is using.
  *
- * @param what for people
- * @param nodes those that have it, as far as they answer
+ * @param what descriptions of the directories and ports that are in use
+ * @param nodes the nodes that use them and answered a status request
  */
 record Occupied(List<String> what, List<NodeStatus> nodes) {
 
-  /** The data directories that are in use. */
+  /** Finds the data directories that are in use. */
   static Occupied data(Path data) throws IOException {
     List<Path> used = DataFiles.inUse(data);
     if (used.isEmpty()) {
@@ -33,9 +33,9 @@ record Occupied(List<String> what, List<NodeStatus> nodes) {
   }
 
   /**
-   * All that a cluster needs for itself.
+   * Checks all data directories and ports that a cluster needs.
    *
-   * @param count how many nodes it has
+   * @param count the number of nodes in the cluster
    */
   static Occupied any(RunClusterCommand options, int count) throws IOException {
     Occupied data = data(options.data);
@@ -61,7 +61,7 @@ record Occupied(List<String> what, List<NodeStatus> nodes) {
     return new Occupied(what, nodes);
   }
 
-  /** How to end the process that has it. */
+  /** Returns advice on how to stop the processes that use the directories or ports. */
   String remedy() {
     String pids =
         nodes.stream()

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code raft backup --verify}, which reads a backup with the code of a restore. */
+/** {@code raft backup --verify}, which reads a backup in the same way as a restore does. */
 final class BackupCheck {
   private BackupCheck() {}
 
-  /** Fails also if a restore would have to go back to an older backup than the newest. */
+  /** Returns the exit code. The check also fails if a restore would have to skip the newest backup. */
   static int run(Console console, Path path) {
     List<String> passedOver = new ArrayList<>();
     List<String> lines;

@@ -133,7 +133,7 @@ public final class BackupCommand extends GroupCommand {
     return DONE;
   }
 
-  /** A runnable node has one group, which it gives over HTTP. */
+  /** Writes a backup set with the server's only group, which is fetched over HTTP. */
   private int saveSet(Console console, Group group) throws IOException {
     BackupSets sets = BackupSets.in(file);
     Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);

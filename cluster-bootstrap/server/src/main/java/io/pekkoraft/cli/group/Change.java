@@ -29,11 +29,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a change of the members or the leader in each of its groups, until it is done, refused or
- * out of time.
+ * Changes the members or the leader of one or more groups, and retries until the change succeeds, is refused or times out.
+ *
+ * <p>The requests carry no idempotency key. They name the desired state, so they are safe to repeat, and looking up a key would need a working state machine, which a leader that is being replaced may lack.
  */
 final class Change {
-  /** The name of a group that is the only one of a command. The output does not mention it. */
+  /** The placeholder name for the group of a single-group command. The output omits it. */
   static final String UNNAMED = "";
 
   private final Console console;
@@ -71,13 +72,13 @@ final class Change {
         });
   }
 
-  /** Makes the member a voter without reporting that, and goes on if it has succeeded. */
+  /** Makes the member a voter without printing a result, and runs {@code next} on success. */
   int promoteThen(String id, IntSupplier next) {
     return until(
         id, (group, node, mayBeDone) -> node.admin().add(id, true), done -> next.getAsInt());
   }
 
-  /** Skips the groups that lack the member, and fails if all do. */
+  /** Removes the member from the groups that contain it. Fails if no group does. */
   int remove(String id) {
     return until(
         "",
@@ -114,7 +115,7 @@ final class Change {
         "",
         (group, node, mayBeDone) -> {
           Set<String> formerLeaders = formerByGroup.computeIfAbsent(group, any -> new HashSet<>());
-          // Without a name, any new leader shows that an unanswered attempt has succeeded.
+          // Without a target, any new leader shows that an unanswered attempt has succeeded.
           boolean isWanted =
               to.isEmpty() ? mayBeDone && !formerLeaders.contains(node.id()) : to.equals(node.id());
           boolean leadsAlready = isWanted && node.says(NodeStatus::leads);
@@ -143,7 +144,7 @@ final class Change {
   }
 
   /**
-   * Each round makes one attempt in every group that is left, so a group without a leader does not
+   * Retries the attempt in all groups. Each round makes one attempt in every unfinished group, so a group without a leader does not
    * keep the others waiting until the deadline.
    *
    * @param newcomer the member whose progress is shown; empty for none
@@ -155,7 +156,7 @@ final class Change {
     groups.forEach((name, group) -> all.put(name, new InGroup<>(group, newcomer, attempt)));
     Map<String, InGroup<T>> left = new LinkedHashMap<>(all);
     do {
-      // As with one group, these get an attempt however short the time is.
+      // The first batch of groups gets an attempt even if the deadline has passed.
       List<String> first = left.keySet().stream().limit(ProcessGroups.AT_ONCE).toList();
       ProcessGroups.inEach(
               left,
@@ -201,7 +202,7 @@ final class Change {
       this.attempt = attempt;
     }
 
-    /** Makes one attempt, and returns whether the change is done or refused for good. */
+    /** Makes one attempt, and returns whether the change is done or permanently refused. */
     boolean tryToEnd() {
       survey = group.survey();
       if (survey.answering().isEmpty()) {
@@ -213,7 +214,7 @@ final class Change {
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);
-          // A leader on another machine may forbid it, while a member on this one passes it on.
+          // A remote leader may forbid the request, while a member on this machine forwards it.
           if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
             break;
           }
@@ -250,7 +251,7 @@ final class Change {
     }
   }
 
-  // --- telling the result
+  // --- reporting
 
   private boolean isUnnamed() {
     return groups.containsKey(UNNAMED);
@@ -271,7 +272,7 @@ final class Change {
     return results;
   }
 
-  /** The line that is the same for any number of groups comes last, where scripts look for it. */
+  /** Prints the result. The list of groups comes first, because scripts expect the result in the last line. */
   private int report(Collection<String> changed, Map<String, Object> json, String line) {
     if (isUnnamed()) {
       console.result(json, line);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a command that changes nothing has found, before it is printed.
+ * The result of a read-only command, ready to be printed.
  *
  * @param isGood whether the exit code is 0
  */
@@ -23,8 +23,7 @@ record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
   }
 
   /**
-   * Looks at several groups, and puts each under its name. Programs expect the JSON fields of an
-   * application's only group at the top level, so they stand there too.
+   * Combines the views of several groups, each under its name. If the application has only one group of its own, that group's JSON fields are repeated at the top level, where scripts expect them.
    */
   static GroupView ofEach(
       ProcessGroups process, Map<String, Group> groups, Function<Group, GroupView> look) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  raft incident", "  raft incident a.record b.record c.record"})
 public final class IncidentCommand extends GroupCommand {
-  /** The test kit draws the picture. Production code does not depend on it. */
+  /** The name of the test kit's drawing tool. It is looked up at run time, because production code must not depend on the test kit. */
   private static final String DRAWING_TOOL = "pekko-raft-incident";
 
   private static final String DOWN =

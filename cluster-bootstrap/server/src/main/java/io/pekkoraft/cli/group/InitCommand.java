@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
     },
     footer = {"  raft init --member 10.0.0.1:2551"})
 public final class InitCommand extends Subcommand {
-  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
-  private static final Duration PLANS_WITHIN = Duration.ofSeconds(6);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(6);
   private static final Duration LONGEST_WAIT = Duration.ofDays(1);
 
   @Option(
@@ -62,7 +62,7 @@ public final class InitCommand extends Subcommand {
 
   @Override
   protected int run(Console console) throws IOException {
-    try (ArteryConnection connection = ArteryConnection.open(member, config, ANSWERS_WITHIN)) {
+    try (ArteryConnection connection = ArteryConnection.open(member, config, REQUEST_TIMEOUT)) {
       RemoteAnswer.Init plan = plan(console, connection);
       if (plan.groups().isEmpty()) {
         return report(console, plan.founders(), List.of(), plan.obstacles());
@@ -92,7 +92,7 @@ public final class InitCommand extends Subcommand {
     }
   }
 
-  /** A node that has just started may miss a question, or may not have started a group yet. */
+  /** Asks which groups can be formed. Retries, because a node that has just started may miss the request, or may not have started its groups yet. */
   private RemoteAnswer.Init plan(Console console, ArteryConnection connection) {
     Deadline deadline = Deadline.in(Collections.min(List.of(wait, LONGEST_WAIT)));
     AtomicReference<String> progress = new AtomicReference<>("asking the nodes");
@@ -100,7 +100,7 @@ public final class InitCommand extends Subcommand {
         progress::get,
         () -> {
           while (true) {
-            RemoteAnswer.Init plan = connection.init(member, List.of(), PLANS_WITHIN);
+            RemoteAnswer.Init plan = connection.init(member, List.of(), PLAN_TIMEOUT);
             if (!plan.groups().isEmpty() || plan.obstacles().isEmpty() || !deadline.pause()) {
               return plan;
             }

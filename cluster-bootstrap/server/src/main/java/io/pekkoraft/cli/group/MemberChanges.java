@@ -37,7 +37,7 @@ public final class MemberChanges {
     return found;
   }
 
-  /** The output does not name a group that is the only one of both the process and the change. */
+  /** Hides the group's name from the output if the process and the change both have only one group. */
   private static Map<String, Group> forOutput(Map<String, Group> groups, ProcessGroups process) {
     return groups.size() > 1 || process.areSeveral()
         ? groups
@@ -60,7 +60,7 @@ public final class MemberChanges {
     return forOutput(application.toLeave(id), application.asked());
   }
 
-  /** The placement gives votes to each node whose own settings allow that. */
+  /** Rejects {@code --learner} if the journal is placed, because the placement promotes every node whose own settings allow it to vote. */
   private static void requireCanLearn(String id, ApplicationGroups application) {
     if (application.hasPlacement()) {
       throw RequestFailedException.refused(
@@ -112,8 +112,8 @@ public final class MemberChanges {
         requireCanLearn(id, application);
         return add(console, application, process.meantForAll(), deadline);
       }
-      // A node may start the coordination group only at its first singleton, and scripts for an
-      // application with one group do not wait for that.
+      // A node may not start the coordination group until its first singleton starts. Scripts for
+      // an application with one group must not have to wait for that.
       Set<String> required = process.only().map(Set::of).orElseGet(process::meantForAll);
       Map<String, Group> first = concerned(application, required);
       return new Change(console, first, deadline)
@@ -141,7 +141,7 @@ public final class MemberChanges {
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    /** Returns the awaited groups and those that the node has joined, or else all. */
+    /** Returns the awaited groups and those that the node has joined. If there are none, returns all groups. */
     private Map<String, Group> concerned(ApplicationGroups application, Set<String> awaited) {
       Map<String, Group> groups = application.toJoin();
       Map<String, Group> others = new LinkedHashMap<>(groups);

@@ -25,11 +25,11 @@ import picocli.CommandLine.Command;
 public final class SnapshotCommand extends GroupCommand {
 
   /**
-   * @param index of the snapshot's last entry; null if there is an error
+   * @param index the index of the snapshot's last entry; null if there is an error
    */
   private record Row(String id, @Nullable Long index, String error) {}
 
-  /** A node that is only slow must not be left out. */
+  /** Waits for the full request timeout, so that a slow node is not skipped. */
   @Override
   Duration usualTimeout() {
     return NodeClient.TIMEOUT;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raft status}. */
+/** {@code raft status}. Without {@code --check}, it exits with 0 even if the group has no majority, because existing scripts rely on that. */
 @Command(
     name = "status",
     description = {
@@ -40,8 +40,8 @@ public final class StatusCommand extends GroupCommand {
   boolean all;
 
   /**
-   * @param status null if the member gave none
-   * @param error why it gave none, or empty
+   * @param status null if the status request failed
+   * @param error the reason for the failure, or empty
    */
   private record Row(String id, String address, @Nullable NodeStatus status, String error) {
     String inWords() {
@@ -63,7 +63,7 @@ public final class StatusCommand extends GroupCommand {
     return view(console, group, new ArrayList<>()).print(console);
   }
 
-  /** The verdict at the top level of the JSON is the worst one, as the exit code is. */
+  /** The worst group determines both the top-level verdict in the JSON and the exit code. */
   @Override
   int runWithSeveral(Console console, ProcessGroups process) {
     Collection<Health> verdicts = new ConcurrentLinkedQueue<>();

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 public final class WhyCommand extends GroupCommand {
   private static final int EVENTS_SHOWN = 20;
 
-  /** With the start of the JVM, the command then ends within three seconds. */
+  /** Short enough that the command ends within three seconds, including JVM startup. */
   private static final Duration FIRST_ANSWER = Duration.ofMillis(1500);
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Ask this member instead.")
@@ -88,7 +88,7 @@ public final class WhyCommand extends GroupCommand {
             .filter(node -> !node.answers() && isMember(node, survey))
             .map(Node::name)
             .toList();
-    // The leader sees only the others' logs, and not a state machine that has stopped.
+    // The leader knows its followers' logs, but not whether their state machines have stopped.
     Map<String, String> complaints = new LinkedHashMap<>();
     shown.stream()
         .filter(node -> id.isEmpty() && !asked.contains(node))

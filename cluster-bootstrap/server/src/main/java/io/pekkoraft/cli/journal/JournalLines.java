@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Describes the results of {@code raft journal} for people. */
+/** Formats the results of {@code raft journal} as text. */
 final class JournalLines {
   private static final Pattern CONTROLS =
       Pattern.compile("[\\p{Cc}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]");
 
   private JournalLines() {}
 
-  /** Escapes what would control a terminal, in the way of JSON, so that JSON stays valid. */
+  /** Escapes characters that could control a terminal. Uses JSON escapes, so that JSON output stays valid. */
   static String printable(String text) {
     return CONTROLS
         .matcher(text)

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What the subcommands of {@code raft journal} share. */
+/** The base class of the subcommands of {@code raft journal}. */
 @Command(
     synopsisHeading = "usage: ",
     abbreviateSynopsis = true,

@@ -1,6 +1,6 @@
 /**
  * The command {@code raft journal}. The journal's jar is optional and picocli inspects every
- * command, so the commands themselves name none of its types.
+ * command class, so these classes must not refer to the journal's types.
  */
 @InternalApi
 @NullMarked

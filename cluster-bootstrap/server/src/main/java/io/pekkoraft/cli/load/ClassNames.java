@@ -8,15 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Real input that every Java installation has: the names of its own classes, about 30,000. */
+/** Provides sample keys that every Java installation has: the names of the JDK's roughly 30,000 classes. */
 final class ClassNames {
   private static final String SUFFIX = ".class";
 
   private ClassNames() {}
 
   /**
-   * Writes the name of every class of the running JDK, a line each, sorted, each once. Returns how
-   * many.
+   * Writes the sorted, distinct class names of the running JDK, one per line, and returns their number.
    */
   static int writeTo(Path file) throws IOException {
     Path modules = FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules");

@@ -37,9 +37,9 @@ import picocli.CommandLine.Option;
     footer = {"  raft load", "  raft load --file keys.txt --node 10.0.0.1:8080"})
 public final class LoadCommand extends Subcommand {
   private static final int BAR = 30;
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+  private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration QUIET_WAIT = Duration.ofSeconds(2);
-  private static final Duration CATCHING_UP = Duration.ofSeconds(60);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
   @Option(
       names = "--file",
@@ -110,7 +110,7 @@ public final class LoadCommand extends Subcommand {
 
   private Survey awaitAnswer(Console console, Group group) throws IOException {
     String runCluster = new Commands(nodes.data()).runCluster();
-    Deadline deadline = Deadline.in(FIRST_ANSWER);
+    Deadline deadline = Deadline.in(FIRST_ANSWER_TIMEOUT);
     Deadline quiet = Deadline.in(QUIET_WAIT);
     while (true) {
       Survey survey = group.survey();
@@ -192,10 +192,10 @@ public final class LoadCommand extends Subcommand {
                   .formatted(
                       name,
                       node.failure().detail(),
-                      CATCHING_UP.toSeconds(),
+                      CATCH_UP_TIMEOUT.toSeconds(),
                       new Commands(nodes.data()).runNode(node.name())));
         }
-        String problem = problem(node.client(), pairs, lastIndex, CATCHING_UP);
+        String problem = problem(node.client(), pairs, lastIndex, CATCH_UP_TIMEOUT);
         console.say(
             name
                 + ": "
@@ -219,11 +219,11 @@ public final class LoadCommand extends Subcommand {
 
   /** Returns why a node does not have all keys; empty if it has them. */
   static String problem(
-      NodeClient client, Map<String, byte[]> pairs, long lastIndex, Duration patience) {
-    if (!Verification.awaitApplied(client, lastIndex, patience)) {
+      NodeClient client, Map<String, byte[]> pairs, long lastIndex, Duration timeout) {
+    if (!Verification.awaitApplied(client, lastIndex, timeout)) {
       return client.status().isEmpty()
           ? "does not answer at " + client.address()
-          : "has not applied index " + lastIndex + " within " + patience.toSeconds() + " s";
+          : "has not applied index " + lastIndex + " within " + timeout.toSeconds() + " s";
     }
     try {
       Verification.Result result = Verification.compare(client, pairs);

@@ -24,20 +24,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes keys, many at a time, until each is acknowledged: at least once. Goes on over changes of
- * leader and nodes that die, by asking another node.
+ * Writes keys in batches, with at-least-once delivery. A failed batch is retried at another node, so a load survives leader changes and node crashes. The requests carry no idempotency keys, because so many keys would fill the table that all clients share.
  *
- * <p>All nodes get their share: when one dies, few writes have to connect again, and to nodes that
- * have served some before.
+ * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and the other nodes are already warmed up.
  */
 public final class Loader {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
-  /** The writes in flight travel in so many requests, so that each node has some at any time. */
+  /** The number of concurrent requests among which the writes in flight are divided, so that every node is kept busy. */
   private static final int REQUESTS = 8;
 
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration AVOIDED = Duration.ofSeconds(1);
+  private static final Duration NODE_BACKOFF = Duration.ofSeconds(1);
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(
           PAUSE.toMillis(),
@@ -50,7 +48,7 @@ public final class Loader {
   private final int perRequest;
   private final AtomicInteger turn = new AtomicInteger();
 
-  /** Per node that has failed to take a write: when one may try it again. 0 for all others. */
+  /** For each node, the time at which it may be tried again after a failure, or 0 if it has not failed. */
   private final AtomicLongArray triedAgainAtNanos;
 
   private final AtomicInteger acknowledged = new AtomicInteger();
@@ -60,13 +58,13 @@ public final class Loader {
   private final AtomicLong longestOfLostNanos = new AtomicLong();
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
-  /** The keys of one request, from when they are sent first until all are acknowledged. */
+  /** The unacknowledged keys of one batch. */
   private static final class Writes {
     final Map<String, byte[]> pairs;
     final long since = System.nanoTime();
     final CountDownLatch open;
 
-    /** A node that had it did not answer. */
+    /** Whether an attempt got no response. */
     volatile boolean lost;
 
     Writes(Map<String, byte[]> pairs, CountDownLatch open) {
@@ -86,9 +84,9 @@ public final class Loader {
   }
 
   /**
-   * Writes them all; returns when each is acknowledged.
+   * Writes all pairs, and returns when they are acknowledged.
    *
-   * @throws LoadFailedException if one was refused for good, or not acknowledged for two minutes
+   * @throws LoadFailedException if a write is permanently refused, or not acknowledged within two minutes
    */
   public void load(Map<String, byte[]> pairs) throws InterruptedException {
     CountDownLatch open = new CountDownLatch(pairs.size());
@@ -124,25 +122,24 @@ public final class Loader {
     return acknowledged.get();
   }
 
-  /** How often a write had to be sent again. */
+  /** Returns the number of times that a write was retried. */
   public int retries() {
     return retries.get();
   }
 
-  /** The highest place in the log that was acknowledged. */
+  /** Returns the highest acknowledged log index. */
   public long lastIndex() {
     return lastIndex.get();
   }
 
   /**
-   * How long a write took at most until it was acknowledged, with all its repetitions; not counting
-   * those of {@link #longestOfLost}.
+   * Returns the highest write latency, including retries. Excludes the writes that {@link #longestOfLost} covers.
    */
   public Duration longest() {
     return Duration.ofNanos(longestNanos.get());
   }
 
-  /** The same of writes that were in flight at a node which died, or never answered. */
+  /** Returns the highest latency of the writes that were in flight at a node that died or did not answer. */
   public Duration longestOfLost() {
     return Duration.ofNanos(longestOfLostNanos.get());
   }
@@ -156,7 +153,7 @@ public final class Loader {
             .whenComplete((response, lost) -> onAnswer(writes, node, response, lost));
   }
 
-  /** In turn; one that has failed gets a single write now and then, until it takes one. */
+  /** Picks nodes round-robin. A node that has failed gets only an occasional request, until one succeeds. */
   private int nextNode() {
     for (int tried = 0; tried < nodes.size(); tried++) {
       int node = inTurn();
@@ -175,7 +172,7 @@ public final class Loader {
   }
 
   private static long later() {
-    return (System.nanoTime() + AVOIDED.toNanos()) | 1;
+    return (System.nanoTime() + NODE_BACKOFF.toNanos()) | 1;
   }
 
   private void onAnswer(
@@ -200,11 +197,11 @@ public final class Loader {
       triedAgainAtNanos.set(node, 0);
       return;
     }
-    boolean forGood =
+    boolean isPermanent =
         response != null
             && response.statusCode() / 100 == 4
-            && response.statusCode() != HttpURLConnection.HTTP_CLIENT_TIMEOUT; // a busy node's
-    if (forGood || tookNanos > PATIENCE.toNanos()) {
+            && response.statusCode() != HttpURLConnection.HTTP_CLIENT_TIMEOUT; // the node is busy
+    if (isPermanent || tookNanos > RETRY_TIMEOUT.toNanos()) {
       failure.compareAndSet(null, describe(writes, node, response, lost));
       free.release(left);
       return;
@@ -239,7 +236,7 @@ public final class Loader {
         .formatted(writes.pairs.keySet().iterator().next(), nodes.get(node).address(), answer);
   }
 
-  /** A write was refused for good, or for too long. */
+  /** Thrown if a write was permanently refused, or its retries timed out. */
   public static final class LoadFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -14,16 +14,16 @@ public final class Verification {
   private Verification() {}
 
   /**
-   * What a node has.
+   * The result of checking one node.
    *
    * @param found how many keys have the value that was written
-   * @param missing an example of one that has not; empty if none
+   * @param missing one key that is absent or has another value; empty if there is none
    */
   public record Result(int found, String missing) {}
 
-  /** Waits until the node has applied an index; false if it does not within {@code patience}. */
-  public static boolean awaitApplied(NodeClient node, long index, Duration patience) {
-    Deadline deadline = Deadline.in(patience);
+  /** Waits until the node has applied an index. Returns false on timeout. */
+  public static boolean awaitApplied(NodeClient node, long index, Duration timeout) {
+    Deadline deadline = Deadline.in(timeout);
     do {
       if (node.status().map(status -> status.appliedIndex() >= index).orElse(false)) {
         return true;
@@ -33,7 +33,7 @@ public final class Verification {
   }
 
   /**
-   * Compares all that the node has applied with what was written.
+   * Compares the node's local state with the written pairs.
    *
    * @throws IOException if the node does not answer
    */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Names runnable nodes, which are asked over HTTP. */
+/** The options that select the servers to contact over HTTP. */
 public final class NodeOptions {
   private static final String VARIABLE = "PEKKO_RAFT_TOOL_NODES";
 
@@ -62,20 +62,20 @@ public final class NodeOptions {
   }
 
   /**
-   * @param usualTimeout applies without {@code --timeout}
+   * @param defaultTimeout applies without {@code --timeout}
    */
-  public Group group(Console console, Duration usualTimeout) throws IOException {
+  public Group group(Console console, Duration defaultTimeout) throws IOException {
     HttpAccess access = new HttpAccess(console.variables());
     List<String> named = addresses(console);
     if (named.isEmpty()) {
       return Group.of(
-          ClusterFile.read(data().resolve(ClusterFile.NAME), access), timeout(usualTimeout));
+          ClusterFile.read(data().resolve(ClusterFile.NAME), access), timeout(defaultTimeout));
     }
     return new Group(
         named.stream()
             .map(address -> new Node("", new HttpAdmin(access.node(address)), true))
             .toList(),
-        timeout(usualTimeout));
+        timeout(defaultTimeout));
   }
 
   /** Returns the addresses that the user gave; none if the local cluster is meant. */

@@ -1,4 +1,4 @@
-/** The options by which the user says which group a command is for. */
+/** The options that select the group for a command. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.cli.options;

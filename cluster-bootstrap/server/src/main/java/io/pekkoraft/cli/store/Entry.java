@@ -29,7 +29,7 @@ record Entry(String key, byte @Nullable [] value, long revision) {
     return new Entry(json.text("key"), value, json.number("revision"));
   }
 
-  /** Returns the fields as the HTTP routes of maps have them. */
+  /** Returns the JSON fields, in the format of the {@code /map} routes. */
   Map<String, @Nullable Object> json() {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("key", key);

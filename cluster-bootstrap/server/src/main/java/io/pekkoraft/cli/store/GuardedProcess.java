@@ -76,8 +76,7 @@ final class GuardedProcess implements AutoCloseable {
   }
 
   /**
-   * A shell ends at once on a signal, and leaves its children running. One that has ended counts as
-   * alive until it is reaped, which may never happen in a container, but it has no command line.
+   * Returns whether the program or a signalled descendant is still running. Descendants are checked because a signalled shell exits at once and leaves its children running. Zombies, which may never be reaped in a container, are recognized by their missing command line.
    */
   private boolean isRunning(Process program) {
     return program.isAlive()

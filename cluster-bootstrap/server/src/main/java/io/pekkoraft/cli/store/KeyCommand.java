@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command for keys. */
+/** The base class of the commands that read or write keys. */
 abstract class KeyCommand extends Subcommand {
   @Option(
       names = "--map",
@@ -59,7 +59,7 @@ abstract class KeyCommand extends Subcommand {
     return key;
   }
 
-  /** Returns a query of options that only maps have; empty if none of them is given. */
+  /** Returns the query string for the options that only maps support; empty if none is given. */
   String conditions(@Nullable Long revision, @Nullable Duration timeToLive) {
     List<String> parameters = new ArrayList<>();
     if (revision != null) {
@@ -75,7 +75,7 @@ abstract class KeyCommand extends Subcommand {
     return parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
   }
 
-  /** Prints one of many results, and ends the command if nobody reads them any more. */
+  /** Prints one result of a series, and ends the command if standard output is closed. */
   static void print(Console console, Object json, String line) {
     console.result(json, line);
     if (console.out().checkError()) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * The keys of one map, or those under {@code /kv}.
  *
  * @param map empty for {@code /kv}
- * @param patience how long each request is repeated
+ * @param patience how long each request is retried
  */
 record Keys(Store store, String map, Duration patience) {
 
@@ -36,7 +36,7 @@ record Keys(Store store, String map, Duration patience) {
   }
 
   /**
-   * @param query empty, or with its question mark
+   * @param query the query string including the leading {@code ?}, or empty
    */
   Entry get(String key, String query) {
     return store.call(
@@ -78,7 +78,7 @@ record Keys(Store store, String map, Duration patience) {
         throw failed;
       }
     }
-    // A group with an older member deletes one key at a time.
+    // Older members cannot delete by prefix, so delete one key at a time.
     List<String> keys = new ArrayList<>();
     list(prefix, entry -> keys.add(entry.key()));
     for (String key : keys) {
@@ -96,7 +96,7 @@ record Keys(Store store, String map, Duration patience) {
   }
 
   /**
-   * Passes on all keys with a prefix in their order, with all writes that were confirmed before.
+   * Passes all entries with the prefix to the consumer, in key order. The listing includes all writes that were confirmed before the call.
    *
    * @return for a map, the cursor from which a watch misses no later change
    */

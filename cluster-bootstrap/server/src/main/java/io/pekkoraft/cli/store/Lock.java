@@ -16,21 +16,19 @@ import java.util.function.Consumer;
 /**
  * A lock of the group, for an owner that exists only in this process.
  *
- * <p>The time to live counts from when a request was sent. It is divided into tenths: the lock is
- * renewed after two, the work has to stop after seven, and must have stopped after nine. The last
- * tenth allows for clocks that run at different speeds.
+ * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of that time. Without a renewal, the guarded program is told to stop at 70%, and must have stopped at 90%. The last 10% allow for clock drift.
  */
 final class Lock {
   /** A node lets a request wait for no more than a few seconds. */
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
-  /** The place outlasts a request, and also a change to another node after a timeout. */
+  /** How long the owner keeps its place in the queue. Long enough for a request to time out and be retried at another node. */
   private static final Duration PLACE_IN_QUEUE = Duration.ofSeconds(15);
 
-  /** After this long an outage is reported, and a new request is made. */
+  /** How long a request is retried before the outage is reported and a new request is made. */
   private static final Duration OUTAGE = Duration.ofSeconds(10);
 
-  private static final Duration RELEASE_WITHIN = Duration.ofSeconds(5);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Store store;
   private final String target;
@@ -49,7 +47,7 @@ final class Lock {
     this.permits = permits;
   }
 
-  /** Returns a duration as the HTTP routes take it, with nine digits at most. */
+  /** Formats a duration for the HTTP routes, which accept at most nine digits. */
   static String parameter(Duration duration) {
     return duration.toDays() < 10
         ? duration.toMillis() + "ms"
@@ -59,14 +57,14 @@ final class Lock {
   /**
    * Waits for the lock, and returns its fencing token.
    *
-   * @param waiting is told who has the lock meanwhile, or why no node can serve
-   * @throws RequestFailedException if it is not granted by the deadline, or is refused for good
+   * @param waiting receives progress messages, which name the current holder or describe an outage
+   * @throws RequestFailedException if the lock is not granted by the deadline, or is permanently refused
    */
   long acquire(Deadline deadline, Consumer<String> waiting) {
     while (true) {
       try {
         askKeepingPlace(deadline);
-        // An unknown part of the time to live has passed in the queue.
+        // The time of the grant is unknown, so renew to get a known expiry.
         token = renew(Deadline.in(tenths(7)));
         return token;
       } catch (RequestFailedException failed) {
@@ -116,7 +114,7 @@ final class Lock {
     return answer.json().require("token").number("token");
   }
 
-  /** Has no idempotency key: each attempt must really renew, and repeating one does no harm. */
+  /** Renews the lock, and returns its token. Sends no idempotency key, because a retry must extend the lock instead of getting a stored reply. */
   private long renew(Deadline deadline) {
     return store.call(
         deadline,
@@ -150,12 +148,12 @@ final class Lock {
     return loss.isEmpty() && stopAt().hasPassed() ? "it was not renewed in time" : loss;
   }
 
-  /** Returns when the work has to stop, unless the lock is renewed before. */
+  /** Returns when the guarded program must be told to stop, unless the lock is renewed first. */
   Deadline stopAt() {
     return renewedAt.plus(tenths(7));
   }
 
-  /** Returns how long work that is told to stop now may still run. */
+  /** Returns the guarded program's grace period if it is told to stop now. */
   Duration timeToStop() {
     return Collections.min(List.of(tenths(2), renewedAt.plus(tenths(9)).left()));
   }
@@ -165,8 +163,7 @@ final class Lock {
   }
 
   /**
-   * Releases whatever this owner has, or leaves the queue. Repeating that does no harm, as nobody
-   * else is this owner.
+   * Releases the lock, or leaves the queue. Retries are safe, because the owner id is unique.
    *
    * @return false if it turns out that the lock was no longer held
    */
@@ -178,7 +175,7 @@ final class Lock {
     String request = target + (byToken ? "&token=" + token : "");
     try {
       store.call(
-          Deadline.in(mayBeQueued ? RELEASE_WITHIN : Duration.ZERO),
+          Deadline.in(mayBeQueued ? RELEASE_TIMEOUT : Duration.ZERO),
           client -> client.send(client.request(request).DELETE()).bytes());
       return true;
     } catch (RequestFailedException failed) {

@@ -124,19 +124,19 @@ public final class LockCommand extends Subcommand {
     }
   }
 
-  /** Without {@code --}, an argument such as {@code --json} would be taken from the command. */
+  /** Returns whether the user's command has all its arguments. Without {@code --}, picocli would consume an argument such as {@code --json}. */
   private boolean isCommandIntact() {
     List<String> words = Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
     return words.subList(words.size() - command.size(), words.size()).equals(command);
   }
 
-  /** A request without an answer may have been granted. If so, the lock also expires by itself. */
+  /** Tries to release the lock, because an unanswered request may have been granted. If the release fails, the lock expires. */
   private static void giveUp(Lock lock) {
     boolean unused = Thread.interrupted();
     try {
       lock.release();
     } catch (RequestFailedException alreadyReported) {
-      // The reason is the same as for not obtaining it.
+      // The release fails for the same reason as the acquisition, which has been reported.
     }
   }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "  raft put -- offset -5m"
     })
 public final class PutCommand extends KeyCommand {
-  /** No node can be configured to take more. */
+  /** The largest value that a node accepts in any configuration. */
   private static final int MAX_BYTES = KeyValueCommand.MAX_VALUE_BYTES;
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")

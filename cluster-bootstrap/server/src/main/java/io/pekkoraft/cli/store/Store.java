@@ -32,7 +32,7 @@ final class Store {
     this.upgradedOnly = upgradedOnly;
   }
 
-  /** Returns a store that leaves out the nodes from before {@code /status} named a version. */
+  /** Returns a store that skips older nodes, whose {@code /status} has no version. */
   Store upgradedOnly() {
     return new Store(group, true);
   }
@@ -54,7 +54,7 @@ final class Store {
   }
 
   /**
-   * Repeats a request, at one node after another, until it succeeds or is refused for good. No
+   * Retries a request, at one node after another, until it succeeds or is permanently refused. No
    * attempt begins after the deadline, except the first.
    */
   <T> T call(Deadline deadline, Function<NodeClient, T> request) {
@@ -80,7 +80,7 @@ final class Store {
     throw failure;
   }
 
-  /** Chooses a node again before the next request. */
+  /** Makes the next request choose a node again. */
   void leaveNode() {
     current = null;
   }
@@ -93,7 +93,7 @@ final class Store {
     }
   }
 
-  /** Takes the first node that answers and seems able to serve, so a frozen one costs no time. */
+  /** Chooses the first node that answers and seems able to serve, without waiting for frozen nodes. */
   private Node choose(Set<String> tried) {
     Predicate<Node> promising =
         node ->
@@ -110,7 +110,7 @@ final class Store {
     if (survey.answering().isEmpty()) {
       throw survey.noAnswer();
     }
-    // Any node can at least say why it refuses.
+    // No node seems able to serve. Pick one anyway, so that the user sees its reason.
     return survey.leaderFirst().stream()
         .filter(this::isNewEnough)
         .min(Comparator.comparing(node -> !hasData(node)))
@@ -121,7 +121,7 @@ final class Store {
     return !upgradedOnly || node.says(status -> !status.version().isEmpty());
   }
 
-  /** The failure is temporary while a silent node may be a newer one. */
+  /** Returns the failure for a group of older nodes. It is temporary if a node did not answer, because that node may be new enough. */
   private static RequestFailedException tooOld(Survey survey) {
     return RequestFailedException.refused(
         survey.nodes().stream().allMatch(Node::answers)

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  raft watch --map services mail-", "  raft watch --map services --existing --json"})
 public final class WatchCommand extends KeyCommand {
-  /** A node sends a line at least every 15 seconds. */
-  private static final Duration SILENCE = Duration.ofSeconds(20);
+  /** A healthy node sends a line at least every 15 seconds. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   @Parameters(
       arity = "0..1",
@@ -71,20 +71,20 @@ public final class WatchCommand extends KeyCommand {
           keys.store()
               .call(
                   Deadline.in(keys.patience()),
-                  client -> client.send(client.request(target).timeout(SILENCE)))) {
+                  client -> client.send(client.request(target).timeout(READ_TIMEOUT)))) {
         cursor = cursor.isEmpty() ? lines.header("Raft-Cursor") : cursor;
         String interruption = follow(console, lines);
         if (remaining > 0) {
           console.say("the watch goes on from " + cursor + ", as its node " + interruption);
           keys.store().leaveNode();
-          Deadline.in(SILENCE).pause();
+          Deadline.in(READ_TIMEOUT).pause();
         }
       }
     }
     return DONE;
   }
 
-  /** Prints changes, and returns why the node sends no more. */
+  /** Prints changes until the stream ends, and returns the reason for the end. */
   private String follow(Console console, Download lines) {
     try {
       String line;

@@ -1,4 +1,4 @@
-/** The commands for keys, watches and locks of runnable nodes. */
+/** The commands for the server's keys, watches and locks. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.cli.store;

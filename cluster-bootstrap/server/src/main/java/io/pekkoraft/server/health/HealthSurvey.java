@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The answers of the members of a group to one round of questions.
+ * The members' answers to one round of health requests.
  *
- * @param basis the answer that says who the members are
- * @param answers of those that answered in time, including {@code basis}
- * @param stalled whether the leader was asked a second time, and had applied nothing in between
+ * @param basis the answer from which the list of members is taken
+ * @param answers the answers that arrived in time, including {@code basis}
+ * @param stalled whether the leader applied no entry between two requests
  */
 public record HealthSurvey(Explanation basis, List<Answer> answers, boolean stalled) {
 
-  /** One member's answer, and the way to ask it again. */
+  /** One member's answer, with the source through which the member can be asked again. */
   public record Answer(Explanation why, Duration took, Surveyor.Source source) {
     public RaftStatus status() {
       return why.status();

@@ -7,7 +7,7 @@ import java.util.Map;
  * The health of a group in plain words.
  *
  * @param headline a few words without a full stop, such as {@code No leader: writes fail}
- * @param detail whole sentences that give the grounds. The members' own {@link Health#problems
+ * @param detail whole sentences that give the reasons. The members' own {@link Health#problems
  *     problems} are not repeated here
  */
 public record HealthVerdict(Level level, String headline, String detail) {

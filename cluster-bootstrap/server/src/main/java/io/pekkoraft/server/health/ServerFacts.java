@@ -4,13 +4,13 @@ import io.pekkoraft.log.NodeId;
 import java.util.Map;
 
 /**
- * The figures on the status page that only the runnable node knows.
+ * The figures that the status page shows only for the server.
  *
- * @param httpAddresses where members serve HTTP, as far as that is configured
+ * @param httpAddresses the configured HTTP addresses of the members
  * @param keys the number of keys in {@code /kv}
  * @param bytes the memory that all keys, values and structures take
- * @param writes the number of writes through this node that were timed since it started
- * @param writeMillis the time that those writes took together
+ * @param writes the number of timed writes through this node since it started
+ * @param writeMillis the total duration of those writes
  */
 public record ServerFacts(
     Map<NodeId, String> httpAddresses, long keys, long bytes, long writes, double writeMillis) {}

@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all members of one group at once, for {@code GET /health}, the status page and {@code raft
- * health}. Callers of one surveyor that come while a round is under way share it, so that many HTTP
- * clients cause no more traffic between the members than one does.
+ * health}. Concurrent callers share one round of requests, so the traffic between the members does not grow with the number of HTTP clients.
  */
 public final class Surveyor {
-  /** How long a leader has to apply nothing before it counts as {@link HealthVerdict#STALLED}. */
+  /** A leader that applies no pending entry for this long counts as {@link HealthVerdict#STALLED}. */
   public static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -31,7 +30,7 @@ public final class Surveyor {
       Comparator.comparingLong(RaftStatus::term)
           .thenComparing(status -> status.role() == RaftStatus.Role.LEADER);
 
-  /** A member, however it is reached. */
+  /** Requests one member's explanation, over any transport. */
   public interface Source {
     /** Returns a stage that fails if the member does not answer in time. */
     CompletionStage<Explanation> why();
@@ -60,8 +59,7 @@ public final class Surveyor {
   }
 
   /**
-   * Completes at most a second after the local member has answered, or three if the leader has to
-   * be asked twice.
+   * Surveys the group. Completes within one second of the local member's answer, or within three if the leader has to be asked twice.
    *
    * @param local this process's member of the group
    */
@@ -94,7 +92,7 @@ public final class Surveyor {
                   isLocal ? first : new Answer(first.why(), first.took(), byAddress))
               : ask(byAddress));
     }
-    if (status.configuration().member(status.node()) == null) { // It has left, or not joined yet.
+    if (status.configuration().member(status.node()) == null) { // removed, or not yet joined
       asked.add(CompletableFuture.completedFuture(first));
     }
     Executor later =
@@ -121,7 +119,7 @@ public final class Surveyor {
         .thenApply(why -> new Answer(why, Duration.ofNanos(System.nanoTime() - start), source));
   }
 
-  /** Waits until all questions have ended, and leaves out those that failed. */
+  /** Waits for all requests, and returns the successful answers. */
   private static CompletionStage<List<Answer>> gather(List<CompletionStage<Answer>> asked) {
     var all = asked.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
@@ -134,8 +132,7 @@ public final class Surveyor {
   }
 
   /**
-   * Members whose disks or state machines hang still answer, and report a problem. Whether writes
-   * succeed all the same shows only in the leader's progress.
+   * Builds the survey, and asks the leader a second time if the group may be stalled. A member whose disk or state machine hangs still answers, so only the leader's progress shows whether writes succeed.
    */
   private static CompletionStage<HealthSurvey> conclude(
       Answer basis, List<Answer> answers, Executor later) {

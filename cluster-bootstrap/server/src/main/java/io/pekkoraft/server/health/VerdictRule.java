@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /** Derives a {@link HealthVerdict} from the members' answers. The worst finding is the headline. */
 final class VerdictRule {
-  /** The name under which a runnable node lists its store in {@link Explanation#queues}. */
+  /** The name under which the server lists its store in {@link Explanation#queues}. */
   private static final String STORE = "store";
 
   private final HealthSurvey survey;
@@ -39,7 +39,7 @@ final class VerdictRule {
         .orElseGet(this::withoutLeader);
   }
 
-  /** The leader is out of the asker's reach, or has died less than an election timeout ago. */
+  /** Returns the verdict for a leader that is unreachable from here, or died less than an election timeout ago. */
   private static HealthVerdict withUnseenLeader(RaftStatus follower) {
     return new HealthVerdict(
         Level.DEGRADED,
@@ -147,8 +147,7 @@ final class VerdictRule {
   }
 
   /**
-   * Returns what is wrong with a member, or an empty text. A member that lags gives no reason
-   * itself. A witness has no state that could lag.
+   * Returns a member's problem, or an empty string. Lag is checked here, because the status's reason does not mention it. Witnesses are exempt, since they have no state.
    */
   static String problem(RaftStatus status) {
     return !status.reason().isEmpty() || status.configuration().isWitness(status.node())

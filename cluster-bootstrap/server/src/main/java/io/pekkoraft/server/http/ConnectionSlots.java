@@ -14,21 +14,21 @@ import java.util.stream.Stream;
  * Decides which connections are served when there are more than the limit. A connection beyond the
  * limit may send a request, which then takes the place of the connection that has been idle for the
  * longest time. A connection is busy from the complete head of a request until the end of its
- * answer, so a client that sends its headers slowly is idle too. Safe to use from any thread.
+ * response, so a client that sends its headers slowly counts as idle. That avoids a header timeout, which a client on a slow link could exceed. Thread-safe.
  */
 final class ConnectionSlots {
-  /** So many connections beyond the limit are kept open, to read their first request. */
+  /** The number of connections beyond the limit that are kept open to read their first request. */
   static final int BEYOND = 128;
 
-  /** A client that uses its connection more often than this keeps it. */
+  /** How long a connection must be unused before another connection may replace it. */
   static final Duration IDLE = Duration.ofSeconds(1);
 
-  /** Requests that wait for other clients. They must leave room for those clients. */
+  /** Requests that wait for another client's action, and so must leave connections free for that client. */
   enum LongRequest {
     WATCH(4),
     LOCK_WAIT(8);
 
-    /** Such a request must leave this part of the table free of long requests: 4 is a quarter. */
+    /** This kind of request must leave {@code 1/freePart} of the slots free of long requests. */
     private final int freePart;
 
     LongRequest(int freePart) {
@@ -43,7 +43,7 @@ final class ConnectionSlots {
   private final Set<Slot> beyond = new LinkedHashSet<>();
 
   /**
-   * @param used is kept at the number of connections that are served
+   * @param used a gauge that this class sets to the number of served connections
    */
   ConnectionSlots(int limit, AtomicInteger used, LongSupplier nanos) {
     this.limit = limit;
@@ -52,7 +52,7 @@ final class ConnectionSlots {
   }
 
   /**
-   * Adds a new connection. Returns nothing if all others are busy, even those beyond the limit.
+   * Adds a new connection. Returns empty if there is no room even beyond the limit.
    *
    * @param close closes the connection; must not block
    */
@@ -97,7 +97,7 @@ final class ConnectionSlots {
     }
 
     /**
-     * The head of a request has arrived. The connection stays open until {@link #answered}.
+     * Records that the head of a request has arrived. The connection stays open until {@link #answered}.
      *
      * @return false if the connection is already being closed, so that no answer could be sent
      */
@@ -108,7 +108,7 @@ final class ConnectionSlots {
       }
     }
 
-    /** The last part of an answer has been handed to the connection. */
+    /** Records that the last part of a response has been handed to the connection. */
     void answered() {
       wrote();
       synchronized (ConnectionSlots.this) {
@@ -117,12 +117,12 @@ final class ConnectionSlots {
       }
     }
 
-    /** Output has left for the client. */
+    /** Records that bytes were sent to the client. */
     void wrote() {
       activeNanos = nanos.getAsLong();
     }
 
-    /** Returns whether the connection is within the limit, or has moved to a place that is free. */
+    /** Returns whether the connection is within the limit, after moving it to a free slot if there is one. */
     boolean isServed() {
       synchronized (ConnectionSlots.this) {
         return served.contains(this) || (beyond.contains(this) && takeFreePlace());
@@ -136,7 +136,7 @@ final class ConnectionSlots {
       }
     }
 
-    /** Returns false if long requests have used up the share that this kind may take. */
+    /** Starts a long request. Returns false if long requests already fill the quota for this kind. */
     boolean beginLong(LongRequest kind) {
       synchronized (ConnectionSlots.this) {
         long others =
@@ -146,7 +146,7 @@ final class ConnectionSlots {
       }
     }
 
-    /** A busy connection beyond the limit gets the place. May be called more than once. */
+    /** Frees the slot, and gives it to a busy connection beyond the limit. May be called more than once. */
     void closed() {
       synchronized (ConnectionSlots.this) {
         remove();

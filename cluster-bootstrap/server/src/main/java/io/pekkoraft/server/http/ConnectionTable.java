@@ -30,9 +30,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves connections up to a limit. Pekko stops accepting connections at its limit, so that the
- * next client hears nothing; here it takes the place of an idle or slow client, or is told. A probe
- * is answered all the same.
+ * Limits the number of connections. Pekko's own limit stops accepting connections, which leaves the next client hanging. Here a new client replaces an idle or slow client, or gets an error response. Probes are answered even beyond the limit.
  */
 final class ConnectionTable {
   private static final String NO_LONG_REQUESTS =
@@ -41,7 +39,7 @@ final class ConnectionTable {
 
   private static final Predicate<String> NO_TIME = Pattern.compile("0* ?[a-z]*").asMatchPredicate();
 
-  /** As in nginx. A request keeps its headers until it is answered, outside the budget. */
+  /** The same limit as in nginx. Headers stay in memory until the response, and do not count against the memory budget. */
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
   private final HttpApi api;
@@ -50,7 +48,7 @@ final class ConnectionTable {
   private final Map<Object, CompletableFuture<HttpResponse>> unanswered = new ConcurrentHashMap<>();
 
   /**
-   * @param limit so many connections are served
+   * @param limit the maximum number of served connections
    */
   ConnectionTable(HttpApi api, HttpProtection protection, int limit) {
     this.api = api;
@@ -83,7 +81,7 @@ final class ConnectionTable {
             Runnable::run);
   }
 
-  /** A listing, a backup or a watch is still in progress while its source is silent. */
+  /** Marks the slot as answered when the response body ends. A streamed response, such as a watch, keeps the slot busy even while it sends nothing. */
   private static HttpResponse reportingEnd(Slot slot, HttpResponse answer) {
     ResponseEntity entity = answer.entity();
     if (entity instanceof HttpEntity.Strict) {
@@ -139,7 +137,7 @@ final class ConnectionTable {
               && request.getUri().query().get("wait").filter(NO_TIME.negate()).isPresent();
       return waits ? LongRequest.LOCK_WAIT : null;
     } catch (IllegalArgumentException | IllegalUriException malformed) {
-      return null; // It is refused at once.
+      return null; // A malformed request is rejected at once.
     }
   }
 

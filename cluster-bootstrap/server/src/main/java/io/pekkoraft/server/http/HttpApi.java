@@ -47,8 +47,8 @@ public final class HttpApi {
   private final Routes routes;
 
   /**
-   * @param maxValueBytes a value may have so many bytes
-   * @param timeout every request is answered by then
+   * @param maxValueBytes the maximum size of a value
+   * @param timeout the time within which every request is answered
    * @param changesMembers whether administrators may change the members
    */
   public HttpApi(
@@ -62,7 +62,7 @@ public final class HttpApi {
     this.routes = new Routes(node, materializer, maxValueBytes, timeout, changesMembers, waiting);
   }
 
-  /** Answers a request under the node's protection; the stage never fails. */
+  /** Answers a request, applying the node's access rules. The stage never fails. */
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
     return handle(request, node.protection());
   }
@@ -86,7 +86,7 @@ public final class HttpApi {
     return response.exceptionally(HttpApi::failed);
   }
 
-  /** Whether somebody asks how the node is. */
+  /** Returns whether the request asks for the node's status, health or metrics. */
   boolean isProbe(HttpRequest request) {
     try {
       return REPORTS.contains(RequestTarget.of(request).path());
@@ -95,7 +95,7 @@ public final class HttpApi {
     }
   }
 
-  /** Answers what still waits, after the grace that it may not know how it ended. */
+  /** Answers the pending requests at shutdown. See {@link WaitingRequests#end}. */
   CompletionStage<Void> end(Duration grace) {
     return waiting.end(grace);
   }
@@ -137,7 +137,7 @@ public final class HttpApi {
   private HttpResponse underConditions(HttpResponse read, Preconditions conditions) {
     Optional<HttpResponse> instead = conditions.insteadOf(read);
     if (instead.isPresent()) {
-      // Closes what a streamed answer holds.
+      // Releases the resources of a streamed response.
       read.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
     }
     return instead.orElse(read);
@@ -155,8 +155,7 @@ public final class HttpApi {
   }
 
   /**
-   * A cache would make linearizable reads stale, and a browser that guesses at the type of a value
-   * could run it as a script.
+   * Disables caching, which would make linearizable reads stale, and content sniffing, which could make a browser run a value as a script.
    */
   private static HttpResponse uncached(HttpResponse answer) {
     return answer

@@ -12,7 +12,7 @@ import org.apache.pekko.stream.javadsl.Tcp.ServerBinding;
 
 /** Serves an {@link HttpApi} at a port. */
 public final class HttpServer {
-  /** A request has so long when the node stops; usually it takes a few milliseconds. */
+  /** The time that pending requests get to finish at shutdown. Most need a few milliseconds. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   /** Enough for two names of 1,024 bytes and a map's name, with every byte percent-encoded. */
@@ -38,7 +38,7 @@ public final class HttpServer {
             binding -> {
               CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
               shutdown.addTask(
-                  // Before connections are closed, which cuts off what is under way.
+                  // Runs before the connections are closed, which would abort pending requests.
                   CoordinatedShutdown.PhaseServiceUnbind(),
                   "pekko-raft-answer-http",
                   () -> binding.unbind().thenCombine(api.end(GRACE), (one, other) -> Done.done()));
@@ -50,7 +50,7 @@ public final class HttpServer {
             });
   }
 
-  /** In code, because the answers would be wrong without them. */
+  /** Applies the settings that correct responses depend on, so that no configuration can change them. */
   private static ServerSettings settings(ServerSettings configured) {
     return configured
         .withParserSettings(
@@ -59,7 +59,7 @@ public final class HttpServer {
                 .withUriParsingMode(Uri.RELAXED)
                 .withMaxUriLength(
                     Math.max(configured.getParserSettings().getMaxUriLength(), MAX_URI_LENGTH))
-                // Pekko would log a header that it cannot parse, and a token with it.
+                // Pekko would log a header that it cannot parse, which could leak a token.
                 .withModeledHeaderParsing(false)
                 .withIncludeSslSessionAttribute(true))
         .withRawRequestUriHeader(true)

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts sockets, and puts TLS and Pekko's HTTP layer on each. Pekko's own binding does the same,
- * but has no place for {@link UnparsedInput}, and does not count sockets that wait to be closed.
+ * but does not allow inserting {@link UnparsedInput}, and does not count sockets that wait to be closed.
  */
 final class Listener {
   private static final Duration LAST_ANSWERS = Duration.ofMillis(100);
@@ -52,13 +52,13 @@ final class Listener {
   private final NodeLimits limits;
   private final BidiFlow<SslTlsInbound, HttpRequest, HttpResponse, SslTlsOutbound, NotUsed> layer;
 
-  /** The open sockets, each with the end of its output. */
+  /** One future for each open socket, which completes when the socket's output ends. */
   private final Map<Object, CompletableFuture<Void>> sockets = new ConcurrentHashMap<>();
 
   private final SharedKillSwitch noMoreRequests = KillSwitches.shared("no-more-requests");
 
   /**
-   * @param settings so many sockets are open at most as it allows connections
+   * @param settings the HTTP settings, whose connection limit caps the number of open sockets
    * @param engines null without TLS
    */
   Listener(
@@ -72,7 +72,7 @@ final class Listener {
     this.engines = engines;
     this.connections = connections;
     this.limits = limits;
-    this.layer = httpLayer().reversed(); // once, because it fills the parser's tables
+    this.layer = httpLayer().reversed(); // built once, because that fills the parser's tables
   }
 
   CompletionStage<Tcp.ServerBinding> bind(String host, int port) {
@@ -90,7 +90,7 @@ final class Listener {
         .run(system);
   }
 
-  /** Closes each connection after its present answer. Completes then, or soon after the grace. */
+  /** Closes each connection after its current response. Completes when all are closed, or shortly after the grace period. */
   CompletionStage<Done> close(Duration grace) {
     noMoreRequests.shutdown();
     return allClosed(grace)
@@ -178,7 +178,7 @@ final class Listener {
         .atop(TLSPlacebo.getInstance());
   }
 
-  /** The Java API cannot say that a connection is secure. Its models are those of the Scala API. */
+  /** Uses the Scala API, because the Java API cannot mark a connection as secure. The cast is safe, since both APIs use the same model objects. */
   @SuppressWarnings("unchecked")
   private BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> httpLayer() {
     BidiFlow<?, ?, ?, ?, NotUsed> layer =

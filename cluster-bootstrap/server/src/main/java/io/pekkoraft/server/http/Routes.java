@@ -42,7 +42,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/** All routes of the node: what each one takes, who may call it, and which class answers. */
+/** The server's routing table, with each route's parameters, access level and handler. */
 final class Routes {
   private static final String KV = "/kv/";
   private static final String LOCAL = "/kv-local/";
@@ -201,7 +201,7 @@ final class Routes {
     return remembered.answer(call, body, () -> members.handle(call.request(), call.path(), body));
   }
 
-  /** The routes at a path, one for each method. The first path in the table that fits counts. */
+  /** Returns the routes for a path, one per method. The first matching pattern in the table wins. */
   List<Route> at(String path) {
     for (Route first : table) {
       if (first.isAt(path)) {
@@ -211,7 +211,7 @@ final class Routes {
     return List.of();
   }
 
-  /** Runs the route's handler, unless it would ignore a body. */
+  /** Runs the route's handler. Rejects a request with a body that the handler would ignore. */
   CompletionStage<HttpResponse> run(Route route, Call call) {
     if (route.takes(BODY) || call.request().entity().isKnownEmpty()) {
       return route.handler().handle(call);

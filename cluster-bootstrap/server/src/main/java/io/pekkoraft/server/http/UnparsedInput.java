@@ -24,12 +24,10 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Counts against the {@link MemoryBudget} what Pekko's parser has taken from one connection and not
- * handed on. The parser keeps a request's head until it is complete, and a chunk of a body too.
- * Within its own limits that can be 1 MiB for each connection.
+ * Charges the {@link MemoryBudget} for the bytes that Pekko's parser buffers for one connection. The parser buffers a request head or a body chunk until it is complete, which can take 1 MiB per connection.
  */
 final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbound>> {
-  /** The parser has the bytes, and what it has made of them. */
+  /** The parser holds both the raw bytes and their parsed form. */
   private static final int COPIES = 2;
 
   private final Inlet<SslTlsInbound> in = Inlet.create("UnparsedInput.in");
@@ -51,7 +49,7 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
     lease.dropWhenSlow(drop);
   }
 
-  /** To be called for each request that the parser hands on; returns the one to use. */
+  /** Must be called for each request that the parser emits. Returns the request to use in its place, whose body is also tracked. */
   HttpRequest parsed(HttpRequest request) {
     handedOn();
     RequestEntity entity = request.entity();
@@ -75,7 +73,7 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
         .addAttribute(RequestMemory.INPUT_LEASE, lease);
   }
 
-  /** After a connection's last answer Pekko still reads for a while, but keeps nothing. */
+  /** Releases the reservation. After the last response, Pekko still reads for a while but discards the input. */
   void parserEnded() {
     isParserGone = true;
     lease.close();
@@ -116,7 +114,7 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
           out,
           new AbstractOutHandler() {
             @Override
-            public void onPull() { // the parser wants more, so it keeps all that it has
+            public void onPull() { // the parser needs more input, so it still buffers these bytes
               long bytes = COPIES * unparsed.get();
               if (bytes <= MemoryBudget.FREE_BYTES || lease.resize(bytes) || isParserGone) {
                 pull(in);

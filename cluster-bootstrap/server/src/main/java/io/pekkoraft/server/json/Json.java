@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between JSON and maps, lists, strings, numbers, booleans and null. */
+/** Converts between JSON and maps, lists, strings, numbers, booleans and null. It avoids Jackson's data binding, which would become a dependency of every application that uses {@code pekko-raft-cluster-bootstrap}. */
 public final class Json {
   /** The deepest nesting of arrays and objects that is read. */
   public static final int MAX_DEPTH = 16;
@@ -30,7 +30,7 @@ public final class Json {
 
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
-          // Names come from clients, so they must not collect in a table.
+          // Field names come from clients, so they must not accumulate in Jackson's symbol table.
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder()

@@ -32,14 +32,14 @@ public final class RequestJson {
   private static final int MAX_NAME_LENGTH = 256;
   private static final int MAX_NUMBER_LENGTH = 64;
 
-  /** Shorter text is decoded at once, because a reader has a buffer of this size. */
+  /** Shorter input is decoded in one step, because a {@code Reader} would allocate a buffer of this size. */
   private static final int STREAMED_FROM_BYTES = 8192;
 
   private static final ByteString BYTE_ORDER_MARK = ByteString.fromInts(0xEF, 0xBB, 0xBF);
 
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
-          // Names come from clients, so they must not collect in a table.
+          // Field names come from clients, so they must not accumulate in Jackson's symbol table.
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -49,7 +49,7 @@ public final class RequestJson {
                   .build())
           .build();
 
-  /** A string is longer than any value may be. */
+  /** Thrown if a string is longer than the largest allowed value. */
   public static final class TooLongException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -58,7 +58,7 @@ public final class RequestJson {
     }
   }
 
-  /** Something follows the object. */
+  /** Thrown if more JSON follows the object. */
   public static final class TrailingValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -77,10 +77,10 @@ public final class RequestJson {
   }
 
   /**
-   * Reads a whole body, with values as {@link Json#parse} has them.
+   * Reads a whole body. The values have the same types as in {@link Json#parse}.
    *
-   * @param maxValues counts objects, arrays and everything in them
-   * @throws IllegalArgumentException for the client, if it is anything but one such object
+   * @param maxValues the limit on the number of values, including nested objects and arrays
+   * @throws IllegalArgumentException if the body is not one object within the limits; the client gets the message
    */
   public static Map<String, @Nullable Object> object(ByteString body, int maxValues) {
     Map<String, @Nullable Object> object = objectOrBlank(body, maxValues);

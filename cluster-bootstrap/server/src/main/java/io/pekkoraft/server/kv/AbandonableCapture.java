@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A captured state that can be taken away from its writer, to free the memory that it holds. */
+/** A captured state whose snapshot can be aborted, to free the memory that the state holds. */
 final class AbandonableCapture implements CapturedState {
   private @Nullable CapturedState captured;
   private volatile boolean isAbandoned;
@@ -16,8 +16,7 @@ final class AbandonableCapture implements CapturedState {
   }
 
   /**
-   * Makes the writing fail, and returns when nothing refers to the captured state any more. A
-   * writer that has begun is awaited until its next write. One that has not is not awaited.
+   * Aborts the snapshot, and returns when the captured state has been released. If {@link #writeTo} is running, this blocks until its next write fails.
    */
   void abandon() {
     isAbandoned = true;

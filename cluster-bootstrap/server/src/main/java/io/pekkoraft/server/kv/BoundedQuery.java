@@ -15,7 +15,7 @@ public record BoundedQuery(byte[] query, int maxBytes) {
   private static final byte MAGIC = 'B';
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** Whether this is a bounded query, or the report of a size. */
+  /** Returns whether the bytes are a bounded query or a size report. */
   static boolean owns(byte[] bytes) {
     return bytes.length >= HEADER_BYTES && bytes[0] == MAGIC;
   }
@@ -33,14 +33,14 @@ public record BoundedQuery(byte[] query, int maxBytes) {
         .array();
   }
 
-  /** The encoded answer if it is within the limit, and otherwise the report of its size. */
+  /** Returns the encoded answer if it is within the limit, and otherwise a size report. */
   byte[] answer(long bytes, Supplier<byte[]> encoded) {
     return bytes <= maxBytes
         ? encoded.get()
         : ByteBuffer.allocate(HEADER_BYTES).put(MAGIC).putInt(Math.toIntExact(bytes)).array();
   }
 
-  /** The size that the state machine has reported; empty if it has sent the answer itself. */
+  /** Returns the size in a size report; empty if the bytes are the answer itself. */
   public static OptionalInt reportedBytes(byte[] answer) {
     return owns(answer) ? OptionalInt.of(ByteBuffer.wrap(answer).getInt(1)) : OptionalInt.empty();
   }

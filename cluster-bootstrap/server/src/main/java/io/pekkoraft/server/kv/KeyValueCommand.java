@@ -7,28 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command of {@link KeyValueStore}, and its bytes in the log. Version 1:
+ * A command of {@link KeyValueStore}. Version 1 of its encoding in the log is:
  *
  * <pre>
  * version      1 byte     1
  * operation    1 byte     1 put, 2 get, 3 delete, 4 several puts, 5 several deletes
  * key length   2 bytes    1 to 512, big-endian
  * key          UTF-8
- * value        the rest   only of a put
+ * value        the rest   only in a put
  * </pre>
  *
- * <p>In several puts each value has its length before it, in 4 bytes; then the next key length
- * follows. Several deletes are keys alone, each with its length.
+ * <p>Operation 4 repeats key length, key, value length (4 bytes) and value. Operation 5 repeats key length and key.
  */
 public sealed interface KeyValueCommand {
 
-  /** Bytes of UTF-8 that a key may have. */
+  /** The maximum length of a key, in bytes of UTF-8. */
   int MAX_KEY_BYTES = 512;
 
-  /** Bytes that a value may have at most, whatever is configured. */
+  /** The maximum size of a value in any configuration. */
   int MAX_VALUE_BYTES = 1 << 20;
 
-  /** What a command with a single key has at most beside its value. */
+  /** The maximum size of a single-key command, excluding its value. */
   int MAX_BYTES_BESIDE_VALUE = Codec.HEADER_BYTES + MAX_KEY_BYTES;
 
   /** A change of one key. */
@@ -40,13 +39,13 @@ public sealed interface KeyValueCommand {
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Put(String key, byte[] value) implements Write {}
 
-  /** Reads a key's value, in the order of the log: that is what makes the answer linearizable. */
+  /** Reads a key's value. As a command it is ordered by the log, and is therefore linearizable. */
   record Get(String key) implements KeyValueCommand {}
 
   /** Removes a key, if it is there. */
   record Delete(String key) implements Write {}
 
-  /** Sets the values of several keys, one after the other; all of them or none. */
+  /** Sets the values of several keys atomically, in order. */
   record Puts(List<Put> puts) implements KeyValueCommand {}
 
   /** Removes several keys. Needs version 3 of {@link ServerState}. */
@@ -83,10 +82,9 @@ public sealed interface KeyValueCommand {
   }
 
   /**
-   * Reads what {@link #toBytes} wrote.
+   * Decodes the result of {@link #toBytes}.
    *
-   * @throws IllegalArgumentException if it is something else. An unknown version is that too: a
-   *     member that guessed at what a newer one means would come to another state
+   * @throws IllegalArgumentException if the bytes are malformed or have an unknown version. Guessing at a newer format could make the members' states diverge
    */
   static KeyValueCommand fromBytes(byte[] command) {
     if (command.length < Codec.HEADER_BYTES) {
@@ -122,7 +120,7 @@ public sealed interface KeyValueCommand {
     return Codec.build(operation, key, Codec.read(bytes, bytes.remaining()));
   }
 
-  /** The numbers of the format. */
+  /** The constants and helpers of the encoding. */
   final class Codec {
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 4;

@@ -4,11 +4,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link KeyValueStore} answers, and its bytes: version 1 byte (1), status 1 byte (0 absent, 1
- * present), then the value of a get.
+ * A result of {@link KeyValueStore}. It is encoded as a version byte (1), a status byte (0 absent, 1 present), and the value of a get.
  *
- * @param present whether the key had a value: for a get now, for a put or a delete before it
- * @param value of a get that found one
+ * @param present whether the key had a value before the command
+ * @param value the value that a get has found
  */
 @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
 public record KeyValueResult(boolean present, byte @Nullable [] value) {

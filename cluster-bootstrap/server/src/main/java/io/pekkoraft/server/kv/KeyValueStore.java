@@ -27,25 +27,25 @@ import org.jspecify.annotations.Nullable;
  * Keys and values, sorted by key so that equal states give equal snapshots. {@link #view} may be
  * read by any thread while commands are applied.
  *
- * <p>A snapshot is, version 1: version (1 byte), index of the last applied command (8 bytes), count
+ * <p>Version 1 of the snapshot format is: version (1 byte), index of the last applied command (8 bytes), count
  * (4 bytes), then for each key its length (2 bytes), UTF-8, the value's length (4 bytes) and the
  * value; integers are big-endian.
  */
 public final class KeyValueStore implements StateMachine {
   private static final byte SNAPSHOT_VERSION = 1;
 
-  /** What an entry of the map takes beside the letters of its key and its value. */
-  private static final int BYTES_BESIDE = 100;
+  /** The heap overhead of a map entry, excluding the contents of its key and value. */
+  private static final int ENTRY_OVERHEAD_BYTES = 100;
 
   private volatile View view = new View(0, false);
 
   /**
-   * What this member has applied: perhaps behind the group, never ahead of it.
+   * The state that this member has applied. It may lag behind the group.
    *
-   * <p>Read {@link #appliedIndex} first: what is read afterwards is at least as new.
+   * <p>Read {@link #appliedIndex} first. Entries that are read afterwards are at least that recent.
    */
   public static final class View {
-    private final CapturableMap<String, byte[]> map = new CapturableMap<>(View::taken);
+    private final CapturableMap<String, byte[]> map = new CapturableMap<>(View::heapBytes);
     private final long generation;
     private final boolean isRestoring;
     private volatile long appliedIndex;
@@ -55,35 +55,35 @@ public final class KeyValueStore implements StateMachine {
       this.isRestoring = isRestoring;
     }
 
-    /** Changes when a snapshot replaces the state. */
+    /** Returns a number that changes when a snapshot replaces the state. */
     public long generation() {
       return generation;
     }
 
-    /** Whether a snapshot is being read. Such a view is empty, and says nothing about any key. */
+    /** Returns whether a snapshot is being restored. The view is then empty, and must not serve reads. */
     public boolean isRestoring() {
       return isRestoring;
     }
 
-    /** Index of the last applied command; entries that are no commands do not count. */
+    /** Returns the index of the last applied command. Other log entries do not count. */
     public long appliedIndex() {
       return appliedIndex;
     }
 
-    /** About how much memory keys and values take. */
+    /** Returns the approximate memory use of the keys and values. */
     public long bytes() {
       return map.weight();
     }
 
-    /** The memory of old values that a snapshot in progress still needs. */
+    /** Returns the memory of old values that a snapshot in progress still needs. */
     public long keptBytes() {
       return map.keptWeight();
     }
 
-    /** By how much the write would change {@link #bytes} now. */
+    /** Returns the amount by which the write would change {@link #bytes}. */
     public long growth(Write write) {
       byte[] after = write instanceof Put put ? put.value() : null;
-      return taken(write.key(), after) - taken(write.key(), map.get(write.key()));
+      return heapBytes(write.key(), after) - heapBytes(write.key(), map.get(write.key()));
     }
 
     private byte @Nullable [] put(Put put) {
@@ -94,13 +94,13 @@ public final class KeyValueStore implements StateMachine {
       return map.remove(key);
     }
 
-    private static long taken(String key, byte @Nullable [] value) {
+    private static long heapBytes(String key, byte @Nullable [] value) {
       return value == null
           ? 0
-          : BYTES_BESIDE + HeapSize.ofText(key) + HeapSize.ofBytes(value.length);
+          : ENTRY_OVERHEAD_BYTES + HeapSize.ofText(key) + HeapSize.ofBytes(value.length);
     }
 
-    /** Shows changes while they happen. */
+    /** Returns a live view of the entries. */
     public NavigableMap<String, byte[]> entries() {
       return map.asMap();
     }
@@ -215,7 +215,7 @@ public final class KeyValueStore implements StateMachine {
     }
   }
 
-  /** Lets go of all keys, ahead of {@link #restore}. */
+  /** Drops all keys to free memory before {@link #restore}. */
   void discard() {
     View empty = new View(view.generation + 1, true);
     empty.appliedIndex = view.appliedIndex;

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * @param prefix may be empty; for a map it begins with the map's name and a slash
  */
 public record PrefixDeletion(boolean ofMaps, String prefix) {
-  /** The keys of {@code /kv} that one command deletes. Another number needs another version. */
+  /** The maximum number of {@code /kv} keys that one command deletes. Changing it requires a new state machine version. */
   static final int MAX_KEYS = 10_000;
 
   private static final byte VERSION = 1;
@@ -21,7 +21,7 @@ public record PrefixDeletion(boolean ofMaps, String prefix) {
   private static final byte OF_MAPS = 7;
   private static final int HEADER_BYTES = 2;
 
-  /** What one command has done. */
+  /** The result of one command. */
   public record Result(int deleted, boolean hasMore) {
     private static final int BYTES = 2 + Integer.BYTES;
 

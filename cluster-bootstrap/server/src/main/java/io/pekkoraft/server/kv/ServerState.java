@@ -19,21 +19,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the runnable node: a key-value store, and structures. While there are no
- * structures, a snapshot is that of the store alone. Otherwise it is the byte 2, the snapshot of
- * the structures, and that of the store.
+ * The server's state machine, which combines a key-value store and the structures. If there are no structures, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
  */
 public final class ServerState implements StateMachine, SessionUsage {
-  /** A snapshot of the store begins with 1. */
+  /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
   private static final int WITH_STRUCTURES = 2;
 
   private static final int STRUCTURES_VERSION = 2;
   private static final int DELETES_MANY_VERSION = 3;
 
-  /** The objects of one item of a decoded answer. */
+  /** The heap overhead of one item of a decoded answer. */
   private static final int ITEM_BYTES = 100;
 
-  /** A page is one array, and a small heap may have no room in one piece for a larger one. */
+  /** A page is one array, and a small heap may lack the contiguous space for a larger one. */
   private static final int HTTP_PAGE_BYTES = 1 << 20;
 
   private static final byte[] NO_BYTES = {};
@@ -56,24 +54,23 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * The heap that keys, values and locks take. While a snapshot is read it is at least what they
-   * took before, so that a full node admits no more writes meanwhile. For any thread.
+   * Returns the heap use of keys, values and locks. During a restore, the result is at least the previous size, so that a full node keeps refusing writes. Thread-safe.
    */
   public long bytes() {
     return Math.max(replacedBytes, store.view().bytes() + structures.usage().heapBytes());
   }
 
-  /** The size of the remembered idempotency keys and their answers. For any thread. */
+  /** Returns the size of the stored idempotency keys and their answers. Thread-safe. */
   public long sessionBytes() {
     return sessionBytes;
   }
 
-  /** The limit on idempotency keys that is in force in the group. For any thread. */
+  /** Returns the group's current size limit for idempotency keys. Thread-safe. */
   public long keyLimitBytes() {
     return keyLimitBytes;
   }
 
-  /** Whether this member remembers the answer to an idempotency key. For any thread. */
+  /** Returns whether this member has a stored answer for an idempotency key. Thread-safe. */
   public boolean knowsKey(String key) {
     return knownKeys.test(key);
   }
@@ -85,13 +82,13 @@ public final class ServerState implements StateMachine, SessionUsage {
     knownKeys = knowsKey;
   }
 
-  /** Whether all members can delete keys in batches and by prefix. For any thread. */
+  /** Returns whether all members can delete keys in batches and by prefix. Thread-safe. */
   public boolean deletesMany() {
     return version >= DELETES_MANY_VERSION;
   }
 
   /**
-   * Version 2 is version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes} and
+   * Version 2 enables version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes} and
    * {@link PrefixDeletion}.
    */
   @Override
@@ -127,7 +124,7 @@ public final class ServerState implements StateMachine, SessionUsage {
     }
     boolean isOfPrefix = PrefixDeletion.owns(command);
     if ((isOfPrefix || KeyValueCommand.Codec.isDeletes(command)) && !deletesMany()) {
-      // An older member throws too, so the states stay equal. No node proposes this.
+      // No node proposes this. An older member would throw too, so the states stay equal.
       throw new IllegalArgumentException("a key-value command with the operation " + command[1]);
     }
     return isOfPrefix
@@ -221,8 +218,7 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Lets go of the present state first, because the heap may have no room for both. A snapshot of
-   * it that is still being written would keep it in the heap, and is abandoned.
+   * Drops the current state first, because the heap may have no room for both states. A snapshot in progress is abandoned, since it would retain the old state.
    */
   @Override
   public void restore(InputStream stream) throws IOException {

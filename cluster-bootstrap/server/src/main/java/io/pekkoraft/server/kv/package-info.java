@@ -1,5 +1,5 @@
 /**
- * The runnable node's state machine: keys and values. Start with {@link
+ * The server's state machine: keys and values. Start with {@link
  * io.pekkoraft.server.kv.KeyValueStore}.
  */
 @InternalApi

@@ -13,13 +13,13 @@ public interface MemberLocations {
   /** The field that marks a witness. */
   String WITNESS = "witness";
 
-  /** Where a member serves HTTP, as {@code host:port}; null if that is not known. */
+  /** Returns a member's HTTP address as {@code host:port}; null if it is unknown. */
   @Nullable String httpAddress(NodeId member);
 
-  /** What carries messages to the process at this Artery address, for people; null if unknown. */
+  /** Describes the transport to the process at this Artery address; null if it is unknown. */
   @Nullable String transport(String address);
 
-  /** How a member is named in JSON. */
+  /** Returns the JSON fields that identify a member. */
   default Map<String, @Nullable Object> describe(NodeId id) {
     Map<String, @Nullable Object> member = new LinkedHashMap<>();
     member.put("id", id.value());
@@ -27,7 +27,7 @@ public interface MemberLocations {
     return member;
   }
 
-  /** The same, with where it is. */
+  /** Returns a member's JSON fields, including its address, transport and incarnation. */
   default Map<String, @Nullable Object> describe(Member known) {
     Map<String, @Nullable Object> member = describe(known.id());
     member.put("address", known.address());

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and changes the members of one group, as they are named in JSON. */
+/** Lists and changes the members of one group, with requests and responses in JSON form. */
 public final class Members {
   private static final String ID = "id";
   private static final String VOTES = "votes";
@@ -34,7 +34,7 @@ public final class Members {
   private static final String EXPECTED = "expected";
   private static final int HEX = 16;
 
-  /** What of a member can be said in a request; the others are told for people. */
+  /** The fields that a member may have in a request. Informational fields of {@code GET /members} are accepted and ignored. */
   private static final Set<String> KNOWN =
       Set.of(
           ID,
@@ -54,7 +54,7 @@ public final class Members {
   private final MemberLocations where;
   private final Duration timeout;
 
-  /** A group, wherever the member is that is asked: as {@link RaftGroup} has it. */
+  /** The operations of {@link RaftGroup} that this class needs, on a local or remote member. */
   public interface Group {
     CompletionStage<RaftStatus> status();
 
@@ -65,7 +65,7 @@ public final class Members {
 
     CompletionStage<TransferOutcome> transferLeadership(@Nullable NodeId to, Duration timeout);
 
-    /** One that has a member in this process. */
+    /** Adapts a member in this process. */
     static Group of(RaftGroup group) {
       return new Group() {
         @Override
@@ -94,7 +94,7 @@ public final class Members {
   }
 
   /**
-   * @param timeout of each request
+   * @param timeout the timeout of each request
    */
   public Members(Group group, MemberLocations where, Duration timeout) {
     this.group = group;
@@ -102,12 +102,10 @@ public final class Members {
     this.timeout = timeout;
   }
 
-  // --- changing them
+  // --- membership changes
 
   /**
-   * Makes one member a voter, {@code id: d}, or with {@code votes: false} a learner, also one that
-   * has yet to join; or gives the group all of {@code members}, if the present ones are those
-   * {@code expected}.
+   * Changes the members. A request with {@code id} makes that member a voter, or with {@code votes: false} a learner, which need not have joined yet. A request with {@code members} replaces the whole list, if the current list equals {@code expected}.
    */
   public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
     return change(
@@ -131,7 +129,7 @@ public final class Members {
         });
   }
 
-  /** Succeeds once the group has committed members that do not include this one. */
+  /** Succeeds once the group has committed a configuration without this member. */
   public CompletionStage<MembersResponse> confirmWithout(String id) {
     return change(present -> present.without(NodeId.of(id)));
   }
@@ -175,11 +173,11 @@ public final class Members {
     for (Object entry : entries) {
       Map<?, ?> asked = entry instanceof Map<?, ?> map ? map : Map.of(ID, entry);
       Member member = member(present, asked);
-      boolean learnt = present.member(member.id()) != null && !present.isVoter(member.id());
+      boolean wasLearner = present.member(member.id()) != null && !present.isVoter(member.id());
       if (isVoter(asked)) {
         voters.add(member);
       } else {
-        learners.add(learnt ? member : member.onlyLearning(true));
+        learners.add(wasLearner ? member : member.onlyLearning(true));
       }
     }
     return new Configuration(voters, learners);
@@ -201,7 +199,7 @@ public final class Members {
     return !Boolean.FALSE.equals(votes);
   }
 
-  /** A present member by its id alone; a new one by what its own status says of it. */
+  /** Resolves a member in a request. An existing member needs only its id, and a new voter also needs its address and incarnation. */
   private static Member member(Configuration present, Map<?, ?> asked) {
     if (!KNOWN.containsAll(asked.keySet()) || !(asked.get(ID) instanceof String id)) {
       throw new IllegalArgumentException(
@@ -232,7 +230,7 @@ public final class Members {
             + " \"incarnation\", as its own GET /status has them");
   }
 
-  // --- who leads
+  // --- leadership
 
   /** Hands the leadership over, to the best-prepared member if {@code to} is empty. */
   public CompletionStage<MembersResponse> transfer(String to) {
@@ -251,11 +249,11 @@ public final class Members {
                     : MembersResponse.of(outcome));
   }
 
-  // --- telling them
+  // --- listing
 
-  /** Who they are, which part each has, and how far each is if the member that is asked leads. */
+  /** Lists the members and their roles. A leader also reports each member's replication progress. */
   public CompletionStage<MembersResponse> show() {
-    // A status has the addresses of the log. Only an explanation says where the members are now.
+    // A status has the addresses stored in the log. Only an explanation has the current ones.
     return group
         .status()
         .thenCombine(

@@ -12,7 +12,7 @@ public record Why(
     List<Event> refusedVotes,
     List<Event> changes) {
 
-  /** Something that has happened, perhaps several times in a row. */
+  /** An event, with the number of times that it occurred in a row. */
   public record Event(double secondsAgo, long times, String what) {}
 
   public static Why of(Explanation why) {

@@ -16,7 +16,7 @@ class DownloadTest {
   @TempDir Path directory;
 
   @Test
-  void a_connection_that_breaks_is_no_fault_of_the_file_and_leaves_none() throws IOException {
+  void a_broken_connection_is_reported_as_a_request_failure_and_leaves_no_file() throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(

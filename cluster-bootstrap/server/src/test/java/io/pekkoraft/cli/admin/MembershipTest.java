@@ -14,7 +14,7 @@ class MembershipTest {
     "2, 0, lacks 2 entries",
     "2, 1048577, lacks 2 MiB"
   })
-  void the_lag_of_a_member_has_its_unit(long entries, long snapshotBytes, String said) {
+  void the_lag_of_a_member_is_printed_with_its_unit(long entries, long snapshotBytes, String said) {
     assertThat(new Membership.Progress(true, entries, snapshotBytes).inWords()).isEqualTo(said);
   }
 }

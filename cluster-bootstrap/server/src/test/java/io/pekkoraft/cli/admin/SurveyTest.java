@@ -16,7 +16,7 @@ class SurveyTest {
   }
 
   @Test
-  void a_member_that_has_got_the_address_of_another_is_not_taken_for_that_one() {
+  void a_node_is_identified_by_its_reported_id_and_not_by_its_address() {
     Node c = node("c", "\"term\":1");
     Node asked = new Node("b", c.admin(), false);
 
@@ -25,7 +25,7 @@ class SurveyTest {
   }
 
   @Test
-  void a_member_says_why_nobody_leads_and_not_one_that_was_removed() {
+  void the_reason_for_having_no_leader_is_not_taken_from_a_removed_node() {
     Survey survey =
         new Survey(
             List.of(
@@ -35,7 +35,7 @@ class SurveyTest {
   }
 
   @Test
-  void of_two_that_believe_to_lead_the_one_with_the_higher_term_is_asked_first() {
+  void the_leader_with_the_higher_term_is_asked_first() {
     Survey survey =
         new Survey(
             List.of(

@@ -30,10 +30,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the commands make of the answers of several groups. {@code AllGroupsToolTest} has real ones.
+ * Tests how the commands combine the results of several stub groups. {@code AllGroupsToolTest} uses real groups.
  */
 class SeveralGroupsTest {
-  private static final Duration PATIENT = Duration.ofMinutes(1);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(1);
   private final RequestFailedException notFound =
       RequestFailedException.refused("NotFound", "'d' is no member of the group");
   private final RequestFailedException noLeader =
@@ -52,7 +52,7 @@ class SeveralGroupsTest {
     group("journal", unknown, notFound);
     group("orders", notFound);
     group("coordination", noLeader);
-    assertThat(remove(PATIENT)).isZero();
+    assertThat(remove(LONG_WAIT)).isZero();
     assertThat(lines()).endsWith("groups: journal, coordination", "d is no member any more");
   }
 
@@ -60,7 +60,7 @@ class SeveralGroupsTest {
   void a_removal_fails_if_no_group_has_the_member() {
     group("journal", notFound);
     group("coordination", notFound);
-    assertThat(remove(PATIENT)).isEqualTo(1);
+    assertThat(remove(LONG_WAIT)).isEqualTo(1);
     assertThat(lines())
         .containsExactly("not done: d is no member of any of the groups [journal, coordination]");
   }
@@ -69,7 +69,7 @@ class SeveralGroupsTest {
   void one_group_that_refuses_fails_the_removal_while_the_others_go_on() {
     group("journal", noLeader);
     group("coordination", noMajority);
-    assertThat(remove(PATIENT)).isEqualTo(1);
+    assertThat(remove(LONG_WAIT)).isEqualTo(1);
     assertThat(lines()).endsWith("not done: coordination: too few answer. It is done in [journal]");
   }
 
@@ -86,7 +86,7 @@ class SeveralGroupsTest {
   }
 
   @Test
-  void the_groups_for_which_no_time_was_left_are_not_done() {
+  void groups_that_were_not_tried_before_the_deadline_are_reported_as_not_done() {
     for (int i = 0; i < 22; i++) {
       group("g" + i);
     }
@@ -117,7 +117,7 @@ class SeveralGroupsTest {
 
   private void group(String name, RequestFailedException... firstAnswers) {
     Admin leader = new Leader(new ArrayDeque<>(List.of(firstAnswers)));
-    groups.put(name, new Group(List.of(new Node("a", leader, true)), PATIENT));
+    groups.put(name, new Group(List.of(new Node("a", leader, true)), LONG_WAIT));
   }
 
   private int remove(Duration wait) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LoadCommandTest {
 
   @Test
-  void a_node_that_cannot_be_reached_is_not_said_to_be_behind() {
+  void an_unreachable_node_is_not_reported_as_lagging() {
     String address = "127.0.0.1:" + FreePorts.take();
     assertThat(LoadCommand.problem(new NodeClient(address), Map.of(), 7, Duration.ZERO))
         .startsWith("does not answer at ")

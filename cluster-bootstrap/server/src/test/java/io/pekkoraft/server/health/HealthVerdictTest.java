@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A member is a letter, and a witness a capital letter. */
+/** In these tests, each member's id is one letter. A capital letter denotes a witness. */
 class HealthVerdictTest {
   private static final Configuration ABC = new Configuration(members("abc"));
 
@@ -119,7 +119,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void a_healthy_group_says_when_it_has_no_reserve() {
+  void a_healthy_verdict_warns_if_the_group_tolerates_no_failure() {
     assertVerdict(
         Level.HEALTHY,
         "Healthy. a leads. It is the only voter, so its loss stops writes.",
@@ -133,7 +133,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void a_voter_that_the_leader_does_not_hear_is_missing_even_if_it_answers_us() {
+  void a_voter_that_the_leader_cannot_reach_is_unavailable_even_if_it_answers_the_survey() {
     assertVerdict(
         Level.DEGRADED,
         "2 of 3: one more loss stops writes. a leads. c is unavailable.",
@@ -148,7 +148,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void a_learner_is_missed_but_not_counted() {
+  void an_unavailable_learner_is_reported_but_learners_do_not_count_towards_the_majority() {
     Configuration withLearner = new Configuration(members("abc"), members("d"));
     assertVerdict(
         Level.DEGRADED,
@@ -193,7 +193,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void the_leader_of_the_newest_term_counts_even_if_it_is_out_of_our_reach() {
+  void the_leader_of_the_newest_term_counts_even_if_the_survey_cannot_reach_it() {
     assertVerdict(
         Level.DEGRADED,
         "2 of 3: one more loss stops writes. b leads. a is unavailable.",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may read, write and administer: directly, through a proxy, and from a web page. */
+/** Tests access control for direct requests, proxied requests and requests from web pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class AccessTest {
@@ -112,7 +112,7 @@ class AccessTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"localhost:8081", "127.0.0.1:8081", "[::1]:8081", "LOCALHOST", "node-a:80"})
-  void without_a_token_users_of_the_machine_administer(String host) {
+  void without_a_token_local_users_may_administer(String host) {
     HttpProtection open = HttpProtection.none().withKnownNames(List.of("node-a"), List.of());
     assertStatus(open, "-H 'Host: " + host + "'", ADMINISTRATION, 200);
   }
@@ -160,14 +160,14 @@ class AccessTest {
         "-H 'Origin: http://127.0.0.1:3000' -H 'Host: 127.0.0.1:8081'",
         "-H 'Origin: http://other.example:8081' -H 'Host: other.example:8081'"
       })
-  void a_foreign_web_page_changes_nothing(String flags) {
+  void a_cross_origin_page_may_neither_write_nor_administer(String flags) {
     assertStatus(HttpProtection.none(), flags, ADMINISTRATION, 403);
     assertStatus(HttpProtection.none(), flags, WRITES, 403);
     assertThat(node.index).isZero();
   }
 
   @Test
-  void own_and_listed_web_pages_may_write() {
+  void pages_of_the_same_or_an_allowed_origin_may_write() {
     HttpProtection open =
         HttpProtection.none().withKnownNames(List.of(), List.of("https://Shop.example"));
     assertStatus(open, "-H 'Origin: https://shop.example'", WRITES, 200);

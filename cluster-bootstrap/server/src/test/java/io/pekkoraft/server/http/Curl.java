@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/** What people type on the machine of a node, without a socket. */
+/** Runs curl command lines directly against {@link HttpApi}, without a socket. By default they appear to come from loopback. */
 final class Curl {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
@@ -37,7 +37,7 @@ final class Curl {
     this.materializer = materializer;
   }
 
-  /** A line of the documentation; what stands behind {@code #} is in the answer. */
+  /** Runs a command line. The response must contain the text after {@code #}, or be successful if there is no such text. */
   String type(String line) {
     String[] parts = line.split(" +# ", 2);
     HttpResponse response = ask(parts[0]).join();
@@ -85,7 +85,7 @@ final class Curl {
     return api.handle(request, protection).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS);
   }
 
-  /** A watch has no end. */
+  /** Returns only the first chunk of the body, because the body of a watch never ends. */
   String begin(HttpResponse response) {
     return response
         .entity()

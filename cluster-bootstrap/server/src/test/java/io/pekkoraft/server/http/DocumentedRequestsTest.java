@@ -15,7 +15,7 @@ import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node does what the requests ask for that the documentation shows. */
+/** Runs the curl examples of the documentation. */
 class DocumentedRequestsTest {
   private static final String LINE = "(?m)^curl .*";
 
@@ -29,7 +29,7 @@ class DocumentedRequestsTest {
   }
 
   @Test
-  void structures_answer_as_their_page_says() throws IOException {
+  void the_structure_examples_give_the_documented_responses() throws IOException {
     List<String> lines = Page.of("docs/structures-http.md").find(LINE);
     assertThat(lines).hasSizeGreaterThan(12);
     lines.forEach(curl::type);

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients get from a node whose store or buffers are full. Both have 4 MiB here. */
+/** Tests the responses of a node whose store or buffers are full. Each is limited to 4 MiB here. */
 @Timeout(120)
 @Tag("slow")
 class FullNodeTest {
@@ -188,7 +188,7 @@ class FullNodeTest {
           node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, key -> false);
       default -> IntStream.range(0, 5).forEach(i -> ask("PUT /map/m/" + i, LARGE));
     }
-    node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1)); // It does not catch up.
+    node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1)); // The node cannot catch up.
     ask("PUT /map/m/more", LARGE, "more");
 
     for (String key : List.of("first", "", "second")) {
@@ -324,7 +324,7 @@ class FullNodeTest {
   }
 
   @Test
-  void keys_are_kept_for_the_configured_time_which_a_refusal_names_with_the_settings() {
+  void idempotency_keys_are_kept_for_the_configured_time_and_a_refusal_names_the_settings() {
     KeySettings keys = new KeySettings(2 << 20, Duration.ofSeconds(90));
     node.limits = new NodeLimits(node.state, new HeapShares(32 << 20), keys, nanos::get);
     node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, key -> false);
@@ -370,7 +370,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_node_lets_go_of_its_state_before_it_reads_a_snapshot() throws IOException {
+  void a_node_frees_its_state_before_it_restores_a_snapshot() throws IOException {
     ask("PUT /map/m/a", "v");
     fill("/kv/");
     List<Object> whileReading = new ArrayList<>();
@@ -428,7 +428,7 @@ class FullNodeTest {
   }
 
   @Test
-  void what_a_client_sends_after_its_last_answer_takes_no_room() throws IOException {
+  void input_after_the_last_response_uses_no_buffer_memory() throws IOException {
     InetSocketAddress address = listen();
     try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
       socket.setSendBufferSize(64 << 10);
@@ -438,7 +438,7 @@ class FullNodeTest {
       try {
         socket.getOutputStream().write(new byte[16 << 20]);
       } catch (IOException closed) {
-        // The node need not read it.
+        // The node may close the connection without reading the input.
       }
       assertThat(usage(Resource.BUFFERS).used()).isZero();
       assertThat(usage(Resource.BUFFERS).refusals()).isZero();
@@ -478,7 +478,7 @@ class FullNodeTest {
   }
 
   @Test
-  void new_deletions_are_not_proposed_while_an_older_member_could_not_apply_them() {
+  void bulk_deletions_are_not_proposed_while_an_older_member_could_not_apply_them() {
     node.state.useVersion(2);
     assertThat(ask("DELETE /kv?prefix=a", "")).startsWith("409").contains("upgrade");
     assertThat(ask("DELETE /map/m?prefix=a", "")).startsWith("409");
@@ -509,7 +509,7 @@ class FullNodeTest {
   }
 
   @Test
-  void readers_that_do_not_read_are_first_refused_and_then_dropped() {
+  void stalled_readers_fill_the_buffers_and_are_later_dropped() {
     for (int i = 0; i < 5; i++) {
       ask("PUT /map/m/" + i, LARGE);
       ask("PUT /kv/" + i, LARGE.repeat(2));

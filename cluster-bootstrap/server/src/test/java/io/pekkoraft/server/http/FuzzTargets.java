@@ -64,7 +64,7 @@ public final class FuzzTargets {
     }
   }
 
-  /** A large body arrives in blocks, which end anywhere. */
+  /** Splits the body, because a large body arrives in blocks with arbitrary boundaries. */
   private static ByteString inTwoBlocks(byte[] body) {
     int half = body.length / 2;
     return ByteString.fromArray(body, 0, half)
@@ -77,7 +77,7 @@ public final class FuzzTargets {
     }
   }
 
-  /** The body of {@code POST /kv}. Each accepted line has to become a command that reads back. */
+  /** Fuzzes the body of {@code POST /kv}. Each accepted line must give a command that survives encoding and decoding. */
   public static final class Lines {
     static final List<String> SAMPLES =
         List.of(
@@ -102,7 +102,7 @@ public final class FuzzTargets {
     }
   }
 
-  /** The body of {@code POST /map/MAP}. Each accepted value has to be listed as it was sent. */
+  /** Fuzzes the body of {@code POST /map/MAP}. Each accepted value must appear unchanged in a listing. */
   public static final class Step {
     static final List<String> SAMPLES =
         List.of(
@@ -140,7 +140,7 @@ public final class FuzzTargets {
   }
 
   /**
-   * A whole request through all routes: "METHOD TARGET", header lines, an empty line and the body.
+   * Fuzzes whole requests. The input is "METHOD TARGET", header lines, an empty line and the body.
    * This reaches the parsers of paths, keys, parameters, durations, cursors, headers and members.
    * The answer must not be an internal error.
    */
@@ -183,7 +183,7 @@ public final class FuzzTargets {
             "POST /skip?index=17&hash=fffe",
             "GET http://here/backup?consistency=local");
 
-    /** Only a lock that waits in its queue takes so long. */
+    /** Only a queued lock request reaches this timeout. */
     private static final Duration TIMEOUT = Duration.ofMillis(200);
 
     private static final int REQUESTS_PER_NODE = 500;
@@ -222,7 +222,7 @@ public final class FuzzTargets {
       api = null;
     }
 
-    /** Null if Pekko would refuse the request before a route sees it. */
+    /** Returns null if Pekko would refuse the request before a route sees it. */
     private static @Nullable HttpRequest parse(byte[] input) {
       String[] parts = new String(input, StandardCharsets.ISO_8859_1).split("\n\n", 2);
       String[] lines = parts[0].split("\n", -1);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server's answers, without a socket: the whole way is tested with real processes. */
+/** Tests the server's responses without a socket. Other tests use real processes. */
 class HttpApiTest {
   private static final int MAX_VALUE_BYTES = 1000;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -59,7 +59,7 @@ class HttpApiTest {
   }
 
   @Test
-  void what_is_put_is_got_under_any_key() {
+  void put_get_and_delete_work_for_keys_with_special_characters() {
     for (String key :
         List.of("plain", "with%20space", "a/b", "a%2Fb%3Fc", "pl+us", "%C3%BC", "/", "x//y")) {
       byte[] value = ("of " + key).getBytes(UTF_8);
@@ -75,7 +75,7 @@ class HttpApiTest {
   }
 
   @Test
-  void why_it_is_so_is_told_to_everybody_and_what_was_said_to_its_own_machine() {
+  void the_why_route_is_open_to_everybody_and_the_record_route_only_to_local_users() {
     assertAnswer(get("/why"), 200, "\"summary\":\"a follows b in term ");
     assertAnswer(get("/record"), 403, "from the machine itself");
     assertAnswer(
@@ -124,7 +124,7 @@ class HttpApiTest {
   }
 
   @Test
-  void a_read_says_what_it_has_to_see() {
+  void the_consistency_parameter_selects_the_read_consistency() {
     answer(put("/kv/a").withEntity("v"));
     Map<String, ReadConsistency> all =
         Map.of(
@@ -146,7 +146,7 @@ class HttpApiTest {
   }
 
   @Test
-  void who_asks_for_more_than_there_is_learns_how_far_the_node_is() {
+  void a_read_of_an_unapplied_index_reports_the_applied_index() {
     answer(put("/kv/a").withEntity("v"));
     node.refusal = new Outcome.TimedOut(Duration.ofSeconds(2));
 
@@ -157,7 +157,7 @@ class HttpApiTest {
   }
 
   @Test
-  void a_consistency_that_there_is_not_is_refused_with_those_that_there_are() {
+  void an_unknown_consistency_is_refused_with_the_list_of_valid_values() {
     String all = "linearizable, lease, local, at-most:500ms (or in s), or not-before:INDEX";
     for (String wrong : List.of("strong", "", "at-most:1h", "not-before:-1")) {
       assertAnswer(get("/kv/a?consistency=" + wrong), 400, all);
@@ -169,7 +169,7 @@ class HttpApiTest {
   }
 
   @Test
-  void keys_are_stored_as_they_are_meant() {
+  void keys_are_percent_decoded_before_they_are_stored() {
     answer(put("/kv/a%2Fb%20c+d").withEntity("v"));
     assertThat(node.store.view().entries()).containsOnlyKeys("a/b c+d");
     assertThat(body(answer(get("/kv-local")))).isEqualTo("a/b c%2Bd\tdg==\n");
@@ -184,7 +184,7 @@ class HttpApiTest {
   }
 
   @Test
-  void limits_are_kept() {
+  void key_and_value_size_limits_are_enforced() {
     assertThat(answer(put("/kv/k").withEntity(new byte[MAX_VALUE_BYTES])).status().intValue())
         .isEqualTo(204);
     assertAnswer(put("/kv/k").withEntity(new byte[MAX_VALUE_BYTES + 1]), 413, "at most 1000 bytes");
@@ -202,7 +202,7 @@ class HttpApiTest {
                     ContentTypes.APPLICATION_OCTET_STREAM,
                     Source.single(ByteString.fromString("v"))
                         .concat(Source.completionStage(last))));
-    CompletableFuture<HttpResponse> answer = handle(slow); // From here on its time runs.
+    CompletableFuture<HttpResponse> answer = handle(slow); // The request timeout starts here.
     Duration pause = Duration.ofMillis(100);
     last.completeOnTimeout(
         ByteString.fromString("w"), pause.toMillis(), TimeUnit.MILLISECONDS); // the slow client
@@ -211,7 +211,7 @@ class HttpApiTest {
   }
 
   @Test
-  void many_keys_are_written_by_one_request_as_put_writes_each() {
+  void one_post_writes_many_keys() {
     String lines =
         """
         {"key":"text","value":"Gr\\u00f6\u00dfe\\n"}
@@ -253,23 +253,23 @@ class HttpApiTest {
   }
 
   @Test
-  void lines_that_have_lost_their_ends_are_told_how_curl_keeps_them() {
+  void the_error_for_missing_line_breaks_suggests_curl_data_binary() {
     String line = "{\"key\":\"k\",\"value\":\"v\"}";
     assertAnswer(post("/kv").withEntity(line + line), 400, "--data-binary");
     assertThat(body(answer(post("/kv").withEntity(line + "\n{")))).doesNotContain("curl");
   }
 
   @Test
-  void many_writes_keep_the_limits_of_one() {
+  void a_batch_enforces_the_value_and_body_size_limits() {
     String line = "{\"key\":\"k\",\"value\":\"" + "v".repeat(MAX_VALUE_BYTES) + "\"}\n";
     assertThat(answer(post("/kv").withEntity(line)).status().intValue()).isEqualTo(200);
     assertAnswer(post("/kv").withEntity(line.replace("\"}", "v\"}")), 413, "max-value-bytes");
     assertAnswer(post("/kv").withEntity("\n".repeat((8 << 20) + 1)), 413, "in parts");
   }
 
-  /** Each value takes a command for itself; the second and the third do not go through. */
+  /** The values are so large that each needs its own command. Two of the three commands fail. */
   @Test
-  void of_many_writes_each_is_said_to_be_written_or_not_or_unknown() {
+  void a_partly_failed_batch_reports_the_outcome_of_each_write() {
     String lines = "";
     for (String key : List.of("a", "b", "c")) {
       lines +=
@@ -295,7 +295,7 @@ class HttpApiTest {
   }
 
   @Test
-  void a_client_that_goes_away_while_it_sends_is_no_error_of_the_node() {
+  void a_client_that_disconnects_during_an_upload_causes_no_server_error() {
     ErrorInfo gone = new ErrorInfo("Entity stream truncation", "the connection was closed");
     HttpRequest cut =
         put("/kv/k")
@@ -307,14 +307,14 @@ class HttpApiTest {
   }
 
   @Test
-  void prometheus_is_told_what_is_measured() {
+  void metrics_are_served_in_the_prometheus_format() {
     assertAnswer(get("/metrics"), 200, "index 0");
     assertThat(answer(get("/metrics")).entity().getContentType().toString())
         .isEqualTo("text/plain; version=0.0.4; charset=UTF-8");
   }
 
   @Test
-  void what_is_not_there_or_not_allowed_is_said() {
+  void unknown_paths_and_methods_are_refused_with_the_valid_ones() {
     assertAnswer(get("/other"), 404, "/kv/KEY");
     assertAnswer(post("/kv/k"), 405, "GET, HEAD, PUT, DELETE");
     assertAnswer(delete("/status"), 405, "GET");
@@ -322,7 +322,7 @@ class HttpApiTest {
   }
 
   @Test
-  void each_route_that_was_offered_is_there() {
+  void every_route_of_the_first_release_still_works() {
     answer(put("/kv/KEY").withEntity("v"));
     List<String> routes =
         ConfigFactory.parseFile(
@@ -338,7 +338,7 @@ class HttpApiTest {
   }
 
   @Test
-  void every_outcome_has_its_status() {
+  void every_outcome_maps_to_an_http_status() {
     assertOutcome(new Outcome.NoLeader("two of three are down"), 503, "two of three are down");
     assertOutcome(new Outcome.NotLeader(NodeId.of("b")), 503, "the leader is b");
     assertOutcome(new Outcome.MemberFailed("disk full"), 503, "disk full");
@@ -352,7 +352,7 @@ class HttpApiTest {
   }
 
   @Test
-  void before_the_group_is_formed_it_says_what_is_missing() {
+  void before_the_group_is_formed_responses_explain_the_delay() {
     node.formed = false;
     assertAnswer(get("/kv/k"), 503, "waiting for b");
     assertAnswer(put("/kv/k").withEntity("v"), 503, "waiting for b");
@@ -360,7 +360,7 @@ class HttpApiTest {
   }
 
   @Test
-  void the_status_names_the_leader_and_where_it_is() {
+  void the_status_names_the_leader_and_its_address() {
     assertAnswer(get("/status"), 200, "\"leader\":{\"http\":\"127.0.0.1:8082\",\"id\":\"b\"}");
     assertAnswer(get("/status"), 200, "\"reason\":\"a \\\"quoted\\\" reason\"");
     assertAnswer(get("/status"), 200, "\"removed\":false");
@@ -384,7 +384,7 @@ class HttpApiTest {
     return request(HttpMethods.DELETE, target);
   }
 
-  /** As {@link HttpServer} lets Pekko hand it over. */
+  /** Builds a request with the raw URI header that Pekko adds under {@link HttpServer}'s settings. */
   private static HttpRequest request(HttpMethod method, String target) {
     return HttpRequest.create(target).withMethod(method).addHeader(RawRequestURI.create(target));
   }

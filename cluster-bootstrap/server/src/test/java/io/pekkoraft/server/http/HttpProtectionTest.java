@@ -80,7 +80,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void the_tools_show_the_token_that_they_are_told_of() throws Exception {
+  void the_tools_send_the_configured_token() throws Exception {
     Path tokenFile = file("token", "sesame\r\n");
     String address = "127.0.0.1:" + serve(HttpProtection.of(tokenFile, null, null, null));
     byte[] value = {1};
@@ -90,7 +90,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void all_may_look_and_who_has_the_token_may_write() throws Exception {
+  void reads_are_open_and_writes_need_the_current_token() throws Exception {
     Path tokenFile = file("token", "\ufeffsesame\r\n");
     String address = "http://127.0.0.1:" + serve(HttpProtection.of(tokenFile, null, null, null));
     HttpClient client = HttpClient.newHttpClient();
@@ -105,7 +105,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void a_file_that_cannot_be_used_leaves_the_one_before_in_use() throws IOException {
+  void the_previous_value_stays_in_use_while_its_file_is_invalid() throws IOException {
     Path file = file("number", "1");
     ReloadedValue<Integer> number =
         new ReloadedValue<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));
@@ -121,7 +121,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void with_certificates_clients_are_known_by_theirs_and_keys_are_replaced_while_it_runs()
+  void client_certificates_authenticate_writes_and_the_server_key_is_reloaded()
       throws Exception {
     KeyStore node = newKey("node");
     KeyStore worker = newKey("worker");
@@ -136,7 +136,7 @@ public class HttpProtectionTest {
 
     KeyStore next = newKey("next");
     assertThatThrownBy(() -> get(client(next, null), address)).isInstanceOf(IOException.class);
-    file("node.key", key(next)); // for a moment the two do not belong together
+    file("node.key", key(next)); // the key and the certificate briefly do not match
     assertThatThrownBy(() -> HttpProtection.of(null, certificate, key, authorities))
         .hasMessageContaining("the key is not that of the first certificate");
     file("node.crt", certificate(next));
@@ -144,7 +144,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void what_cannot_protect_is_refused_at_the_start() throws Exception {
+  void invalid_token_and_certificate_files_are_refused_at_startup() throws Exception {
     Path empty = file("empty", "\n");
     assertThatThrownBy(() -> HttpProtection.of(empty, null, null, null))
         .hasMessageContaining("a token is one line");
@@ -165,7 +165,7 @@ public class HttpProtectionTest {
 
   // --- keys
 
-  /** Its key is named {@code key}. */
+  /** Creates a key store with one entry, whose alias is {@code key}. */
   private KeyStore newKey(String name)
       throws IOException, InterruptedException, GeneralSecurityException {
     Certificates certificates = new Certificates(Files.createDirectory(directory.resolve(name)));
@@ -186,7 +186,7 @@ public class HttpProtectionTest {
     return "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n";
   }
 
-  /** Trusts one certificate, and may show one. */
+  /** Returns a client that trusts one certificate, and optionally presents its own. */
   private static HttpClient client(KeyStore trusted, @Nullable KeyStore own)
       throws GeneralSecurityException, IOException {
     KeyStore authorities = KeyStore.getInstance("PKCS12");

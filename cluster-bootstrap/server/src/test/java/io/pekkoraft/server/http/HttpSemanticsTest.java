@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Conditions, parameters and idempotency keys are acted on or refused, on every route. */
+/** Every route must either honour or refuse conditions, parameters and idempotency keys. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpSemanticsTest {
   private final ActorTestKit kit = ActorTestKit.create();
@@ -168,7 +168,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_parameter_has_one_value_that_is_understood() {
+  void repeated_and_invalid_parameters_are_refused() {
     curl.type("curl -X PUT -d v /map/m/k?if=0&if=1  # more than once");
     curl.type("curl /map/m/k?consistency=  # 400");
     curl.type("curl /map/m?prefix=%FF  # must be UTF-8");
@@ -206,7 +206,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_skip_is_answered_again_when_the_group_has_gone_on() {
+  void a_retried_skip_gets_its_first_answer_after_the_group_has_resumed() {
     String skip = "curl -H 'Idempotency-Key: k' -X POST /skip?index=17&hash=1";
     node.stopped = new StoppedApplying(17, 1, "no code", "skip it");
     String first = curl.type(skip);
@@ -217,7 +217,7 @@ class HttpSemanticsTest {
     curl.type(skip + "  # another chain hash");
   }
 
-  /** Each value takes a command of its own. */
+  /** Returns a batch request whose values are so large that each needs its own command. */
   private static String batch(String... keys) {
     return Stream.of(keys)
         .map(key -> "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(key, "v".repeat(900)))
@@ -232,7 +232,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_batch_that_begins_like_the_first_one_is_still_another_request() {
+  void a_reused_idempotency_key_is_detected_even_if_the_batches_begin_alike() {
     String first = curl.type(batch("a", "b"));
     curl.type(batch("a", "b", "c") + "  # 409 ");
     curl.type(batch("a", "c") + "  # 409 ");
@@ -241,7 +241,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_key_that_cannot_be_kept_is_refused() {
+  void a_request_is_refused_if_its_idempotency_key_cannot_be_honoured() {
     curl.type("curl -H 'Idempotency-Key: k' -X POST /snapshot  # takes no Idempotency-Key");
     curl.type("curl -H 'Idempotency-Key: k' -H 'Idempotency-Key: l' -X DELETE /kv/k  # 400");
     node.cutOff = new Outcome.NoLeader("two of three are down");

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What arrives at the port, byte by byte, and what comes back. */
+/** Tests the HTTP server over real sockets, mostly with raw requests. */
 @Tag("slow")
 class HttpServerTest {
   private final OneNode node = new OneNode();
@@ -84,7 +84,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_key_is_what_was_named_whatever_steps_it_looks_like() throws IOException {
+  void dot_segments_in_a_key_are_not_normalized() throws IOException {
     assertThat(ask("PUT /kv/b", "the first")).startsWith("HTTP/1.1 204");
     for (String path : List.of("a/../b", "a/%2E%2E/b", "..", ".", "%2e%2E/kv/b", "./b", "//b")) {
       assertThat(ask("PUT /kv/" + path, path)).as(path).startsWith("HTTP/1.1 204");
@@ -97,7 +97,7 @@ class HttpServerTest {
   }
 
   @Test
-  void the_request_that_skips_names_a_host_at_which_the_node_listens() throws IOException {
+  void the_suggested_skip_command_names_a_host_at_which_the_node_listens() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     Map<String, String> named =
         Map.of(
@@ -113,7 +113,7 @@ class HttpServerTest {
   }
 
   @Test
-  void what_the_status_says_to_type_skips_the_command_that_stopped_applying() throws IOException {
+  void the_request_that_the_status_suggests_skips_the_poisoned_command() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     String status = ask("GET /status", "");
     assertThat(status).contains("\"cause\":\"no code\"", "curl -X POST 'http://127.0.0.1:");
@@ -127,20 +127,20 @@ class HttpServerTest {
   }
 
   @Test
-  void the_status_says_which_process_it_is() throws IOException {
+  void the_status_reports_the_process_id() throws IOException {
     assertThat(new NodeClient("127.0.0.1:" + port).status().orElseThrow().pid())
         .isEqualTo(ProcessHandle.current().pid());
   }
 
   @Test
-  void a_snapshot_is_posted_and_a_backup_is_fetched() throws IOException {
+  void a_snapshot_needs_post_and_a_backup_needs_get() throws IOException {
     assertThat(ask("POST /snapshot", "")).contains("{\"index\":0}");
     assertThat(ask("GET /snapshot", "")).startsWith("HTTP/1.1 405");
     assertThat(ask("POST /backup", "")).startsWith("HTTP/1.1 405");
   }
 
   @Test
-  void a_backup_that_is_fetched_is_a_file_only_if_it_is_whole(@TempDir Path directory)
+  void a_backup_file_is_created_only_if_the_download_is_complete(@TempDir Path directory)
       throws IOException {
     Admin admin = new HttpAdmin(new NodeClient("127.0.0.1:" + port));
     AtomicLong received = new AtomicLong();
@@ -173,7 +173,7 @@ class HttpServerTest {
   }
 
   @Test
-  void text_is_kept_and_shown_as_it_was_typed() throws IOException {
+  void keys_with_special_characters_are_stored_and_listed_correctly() throws IOException {
     ask("PUT /kv/two%20words%2B1", "v");
     ask("PUT /kv/50%25", "v");
     ask("PUT /kv/Gr%C3%B6%C3%9Fe", "v");
@@ -189,7 +189,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_letter_that_cannot_be_taken_as_it_is_is_refused_with_its_code() throws IOException {
+  void an_unencoded_non_ascii_character_is_refused_with_advice_on_percent_encoding() throws IOException {
     assertThat(ask("PUT /kv/a|{b}", "v")).startsWith("HTTP/1.1 204");
     assertThat(node.store.view().entries()).containsOnlyKeys("a|{b}");
     assertThat(ask("PUT /kv/für", "v")).startsWith("HTTP/1.1 400").contains("%C3%BC for ü");
@@ -204,7 +204,7 @@ class HttpServerTest {
   }
 
   @Test
-  void the_longest_key_of_a_map_fits_into_an_address() throws IOException {
+  void the_longest_key_of_a_map_fits_into_a_url() throws IOException {
     String key = "%E4%B8%AD".repeat(340);
     assertThat(ask("PUT /map/m/" + key, "v")).startsWith("HTTP/1.1 204");
     assertThat(ask("GET /map/m?prefix=" + key + "&after=" + key, "")).startsWith("HTTP/1.1 200");
@@ -214,7 +214,7 @@ class HttpServerTest {
   }
 
   @Test
-  void what_the_server_refuses_by_itself_is_a_problem_too() throws IOException {
+  void parser_errors_are_returned_as_problem_json() throws IOException {
     assertRefused(ask("PUT /kv/%zz", "v"), 400);
     assertRefused(ask("PUT /kv/" + "k".repeat(11_000), "v"), 414);
     assertRefused(ask("GET /kv/k HTTP/1.1\r\nX: " + "x".repeat(10_000), ""), 431);
@@ -222,7 +222,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_body_of_any_size_that_is_too_large_is_refused_with_the_limit_and_its_key()
+  void an_oversized_body_is_refused_with_the_limit_and_the_name_of_its_setting()
       throws IOException {
     for (int bytes : List.of(1001, 9 << 20, 20 << 20)) {
       String answer = ask("PUT /kv/k", "v".repeat(bytes));
@@ -265,7 +265,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_write_that_waits_while_the_node_stops_is_of_unknown_outcome() {
+  void a_write_that_is_pending_at_shutdown_gets_an_unknown_outcome() {
     node.silent = true;
     CompletableFuture<String> put = CompletableFuture.supplyAsync(() -> asked("PUT /kv/k", "v"));
     Waiting.await("the write is proposed").until(() -> !node.offered.isZero());
@@ -276,7 +276,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_file_is_loaded_without_byte_order_mark_and_blank_lines_and_blanks_of_keys_are_told(
+  void load_skips_a_byte_order_mark_and_blank_lines_and_warns_about_whitespace_in_keys(
       @TempDir Path data) throws Exception {
     node.leader = NodeId.of("a"); // the tool looks for the leader, and there is no other node
     node.leaderHttp = "127.0.0.1:" + port;
@@ -291,9 +291,9 @@ class HttpServerTest {
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
   }
 
-  /** One whose connection finds no room in the queue is not refused: it tries again for seconds. */
+  /** If the accept backlog overflows, a client is not refused, but spends seconds retrying. */
   @Test
-  void all_clients_of_a_node_that_died_can_come_to_another_one_at_once() throws IOException {
+  void all_clients_of_a_dead_node_can_connect_to_another_node_at_once() throws IOException {
     List<Socket> clients = new ArrayList<>();
     ActorSystem<Void> other = withLimit(1024);
     try {
@@ -397,7 +397,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_load_asks_another_node_when_one_is_too_busy_to_read_what_it_is_sent() throws Exception {
+  void a_load_retries_at_another_node_after_a_request_timeout() throws Exception {
     NodeClient tooBusy = new NodeClient("127.0.0.1:" + serve(system, Duration.ofNanos(1)));
     assertThat(tooBusy.put("k", new byte[1]).join().statusCode()).isEqualTo(408);
     Loader loader = new Loader(List.of(tooBusy, new NodeClient("127.0.0.1:" + port)), 1);
@@ -407,7 +407,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_load_gives_each_node_its_share_and_little_to_one_that_refuses() throws Exception {
+  void a_load_spreads_its_writes_over_the_nodes_and_avoids_a_node_that_refuses() throws Exception {
     OneNode other = new OneNode();
     int otherPort = serve(other, system, Duration.ofSeconds(30));
     Loader loader =
@@ -424,9 +424,9 @@ class HttpServerTest {
     assertThat(loader.retries()).isPositive();
   }
 
-  /** Each value takes a command for itself, and the second one is refused. */
+  /** The values are so large that each needs its own command. The second command is refused. */
   @Test
-  void a_load_sends_again_only_what_is_not_written() throws Exception {
+  void a_load_retries_only_the_unwritten_keys() throws Exception {
     Outcome refused = new Outcome.Overloaded(Duration.ofMillis(50));
     node.refusals.addAll(List.of(Optional.empty(), Optional.of(refused)));
     Loader loader = new Loader(List.of(new NodeClient("127.0.0.1:" + port)), 16);
@@ -445,7 +445,7 @@ class HttpServerTest {
     }
   }
 
-  /** Sends a request as it stands, which no client library would, and reads all of the answer. */
+  /** Sends a raw request, without a client library's normalization, and reads the whole response. */
   private String ask(String line, String body) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return ask(socket, line, body);

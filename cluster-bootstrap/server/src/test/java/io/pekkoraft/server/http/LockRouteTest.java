@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks over HTTP, when requests give up, are repeated or arrive late. */
+/** Tests locks over HTTP when requests time out, are retried or arrive late. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LockRouteTest {
   private final ActorTestKit kit = ActorTestKit.create();
@@ -42,7 +42,7 @@ class LockRouteTest {
 
   /** A withdrawal could arrive late, when another request of the same owner has the lock. */
   @Test
-  void a_wait_ends_by_log_time_and_proposes_nothing_when_it_does() {
+  void a_wait_expires_by_log_time_without_proposing_a_withdrawal() {
     acquire("ann");
     CompletableFuture<HttpResponse> bob =
         curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=1ms'");
@@ -71,7 +71,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_request_that_gives_up_leaves_the_place_of_another_request_alone() {
+  void a_refused_request_does_not_dequeue_another_request_of_the_same_owner() {
     acquire("ann");
     CompletableFuture<HttpResponse> patient =
         curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'");
@@ -83,7 +83,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_waiter_whose_node_cannot_follow_the_queue_is_not_told_that_nothing_was_done() {
+  void a_waiter_gets_an_unknown_outcome_if_its_node_cannot_read_the_queue() {
     acquire("ann");
     CompletableFuture<HttpResponse> bob =
         curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'");
@@ -135,7 +135,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_key_gets_neither_a_later_grant_nor_another_lock() {
+  void a_reused_idempotency_key_gets_neither_a_later_grant_nor_another_lock() {
     String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=ann&ttl=60s'";
     curl.type(request);
     curl.type("curl -X DELETE '/locks/l?owner=ann'");
@@ -147,7 +147,7 @@ class LockRouteTest {
   }
 
   @Test
-  void tokens_of_requests_with_a_key_do_not_go_back_in_a_restored_group() {
+  void tokens_of_requests_with_an_idempotency_key_keep_growing_after_a_restore() {
     long before = Long.parseLong(acquire("ann"));
     awaitNextMillisecond();
     node.structures().clear();
@@ -158,7 +158,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_release_by_token_gets_its_first_answer_or_refuses_the_key() {
+  void a_release_by_token_accepts_an_idempotency_key_only_after_the_upgrade() {
     String release = "curl -H 'Idempotency-Key: k' -X DELETE '/locks/l?owner=ann&token=";
     release += acquire("ann") + "'";
     curl.type(release + "  # takes no Idempotency-Key until all members are upgraded");
@@ -167,7 +167,7 @@ class LockRouteTest {
     curl.type(release + "  # 204");
   }
 
-  /** From then on a command that carries the time of day is another one. */
+  /** Advances the wall clock, so that a command with a timestamp would differ from its earlier attempt. */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
     Waiting.await("the next millisecond").until(() -> System.currentTimeMillis() != now);
@@ -189,7 +189,7 @@ class LockRouteTest {
   }
 
   @Test
-  void the_node_has_version_2_in_which_another_number_of_permits_is_refused() {
+  void the_newest_version_refuses_a_different_number_of_permits() {
     node.state.useVersion(node.state.newestVersion());
     acquire("ann");
     curl.type("curl -X POST '/locks/l?owner=bob&ttl=60s&permits=3'  # is held with permits=1");

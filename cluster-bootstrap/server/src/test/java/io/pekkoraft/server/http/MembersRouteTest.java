@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What HTTP says of the members, and how it changes them. */
+/** Tests listing and changing the members over HTTP. */
 class MembersRouteTest {
   private static final String HERE = "127.0.0.1";
   private static final Member A = new Member(NodeId.of("a"), 1, "pekko://s@h:1");
@@ -75,7 +75,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void it_says_who_votes_who_learns_where_and_who_leads() {
+  void the_list_shows_the_role_and_address_of_each_member() {
     assertAnswer(
         "GET /members",
         "",
@@ -95,7 +95,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void the_leader_says_how_far_each_is() {
+  void the_leader_reports_the_progress_of_each_member() {
     node.progress =
         List.of(
             new MemberProgress(B.id(), true, 0, 0, 1, 0, Duration.ZERO),
@@ -124,7 +124,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void who_is_new_needs_to_be_known() {
+  void a_new_voter_needs_an_address_and_an_incarnation() {
     assertAnswer("POST /members", "{\"id\":\"d\"}", 409, "PEKKO_RAFT_JOIN=true");
     String d = "{\"id\":\"d\",\"address\":\"pekko://s@h:4\",\"incarnation\":\"ff\"}";
     assertAnswer("POST /members", d, 200);
@@ -133,7 +133,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void all_members_are_wanted_in_the_place_of_those_that_are_expected() {
+  void the_whole_list_is_replaced_only_if_the_current_members_are_as_expected() {
     String told = body(ask(true, HERE, "GET /members", ""));
     String present = told.substring(told.indexOf('['), told.lastIndexOf(']') + 1);
     String wanted = "{\"expected\":" + present + ",\"members\":[\"a\",\"c\"]}";
@@ -149,7 +149,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void what_is_not_understood_changes_nothing() {
+  void a_malformed_request_changes_nothing() {
     Configuration before = node.members;
     for (String body :
         List.of(
@@ -175,7 +175,7 @@ class MembersRouteTest {
   }
 
   @Test
-  void it_is_changed_only_if_that_is_switched_on() {
+  void changes_are_forbidden_unless_they_are_enabled() {
     for (String line : List.of("POST /members", "DELETE /members/b", "POST /transfer")) {
       HttpResponse off = ask(false, HERE, line, "{\"id\":\"c\"}");
       assertThat(off.status().intValue()).as(line).isEqualTo(403);

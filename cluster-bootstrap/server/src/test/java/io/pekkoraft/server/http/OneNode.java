@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** A group of one that commits at once, or refuses as it is told. */
+/** A fake single-member group that commits at once, unless a test makes it refuse or hang. */
 final class OneNode implements ServedNode, RaftGroup {
   final ServerState state = new ServerState();
   final KeyValueStore store = state.store();
@@ -56,13 +56,13 @@ final class OneNode implements ServedNode, RaftGroup {
   @Nullable Outcome refusal;
   volatile long epoch = 1;
 
-  /** If it is set, the answer to every read that is not local. */
+  /** If set, every non-local read is refused with this outcome. */
   volatile @Nullable Outcome cutOff;
 
-  /** What becomes of the next proposals; empty for those that are committed. */
+  /** The outcomes of the next proposals. An empty element lets its proposal commit. */
   final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
 
-  /** If it is set, commands are applied there, and here only before a linearizable read. */
+  /** If set, simulates lag: commands are applied to this leader's state at once, and to the local state only before a linearizable read. */
   volatile @Nullable ServerState leaderAhead;
 
   private final Queue<Runnable> unapplied = new ArrayDeque<>();
@@ -123,14 +123,14 @@ final class OneNode implements ServedNode, RaftGroup {
             : new ReadOutcome.Answered(index, state.query(query)));
   }
 
-  /** Lets log time go on, with an entry that says so. */
+  /** Advances log time by applying a timer entry. */
   synchronized void elapse(Duration more) {
     logTime = logTime.plus(more);
     index++;
     state.timer(new Now(index, logTime), "pekko-raft.structures");
   }
 
-  /** No session ends. */
+  /** A command context without sessions, timers or effects. */
   private record Now(long index, Duration time) implements CommandContext {
     @Override
     public int version() {
@@ -162,7 +162,7 @@ final class OneNode implements ServedNode, RaftGroup {
     return propose(command, timeout);
   }
 
-  /** Remembers keys for good. */
+  /** Idempotency keys never expire in this fake. */
   @Override
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
@@ -180,7 +180,7 @@ final class OneNode implements ServedNode, RaftGroup {
     }
   }
 
-  /** Skips what it says it has stopped at, and nothing else. */
+  /** Succeeds only for the entry in {@link #stopped}. */
   @Override
   public CompletionStage<Outcome> skip(long entry, long chainHash, Duration timeout) {
     StoppedApplying at = stopped;

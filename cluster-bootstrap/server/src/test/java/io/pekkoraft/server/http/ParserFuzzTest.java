@@ -63,7 +63,7 @@ class ParserFuzzTest {
   }
 
   @Test
-  void steps_are_accepted_or_refused() {
+  void map_updates_are_accepted_or_refused() {
     fuzz(FuzzTargets.Step.SAMPLES, 3000, FuzzTargets.Step::fuzzerTestOneInput);
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Structures over HTTP, without a socket. */
+/** Tests the routes of the structures, without a socket. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StructuresRouteTest {
   private final ActorTestKit kit = ActorTestKit.create();
@@ -39,7 +39,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void a_step_is_done_as_a_whole_or_not_at_all() {
+  void a_map_update_is_atomic() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 2 '/map/m/a?if=9'  # \"outcome\":\"NotMet\"");
     String step =
@@ -53,7 +53,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void what_makes_no_sense_is_refused_with_what_there_is() {
+  void an_invalid_request_is_refused_with_a_description_of_the_valid_form() {
     curl("curl -X PUT --data-binary 1 '/map/m/a?tll=3s'  # PUT has no parameter 'tll' here, but");
     curl("curl -X PUT --data-binary 1 '/map/m/a?ttl=3h'  # a duration is 500ms, 30s or 5m");
     curl("curl -d '{\"puts\":[]}' /map/m  # a step has");
@@ -76,7 +76,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void a_parameter_that_was_left_empty_does_not_count_as_none() {
+  void an_empty_parameter_is_not_treated_as_absent() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 2 '/map/m/a?if='  # ?if= takes a number");
     curl("curl -X PUT --data-binary 2 '/map/m/a?ttl='  # a duration is 500ms, 30s or 5m");
@@ -86,7 +86,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void a_step_of_which_a_part_is_not_understood_changes_nothing() {
+  void a_partly_malformed_update_changes_nothing() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     String put = "\"put\":[{\"key\":\"a\",\"value\":\"2\"}]";
     String condition = "{\"key\":\"a\",\"revision\":%s}";
@@ -104,7 +104,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void who_waits_for_a_lock_gets_it_when_it_is_released() {
+  void a_waiter_gets_the_lock_when_it_is_released() {
     curl("curl -X POST '/locks/l?owner=a&ttl=30s'  # \"token\":");
     curl("curl -X POST '/locks/l?owner=b&ttl=30s'  # \"outcome\":\"Held\"");
     Curl curl = new Curl(node, materializer);
@@ -118,7 +118,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void a_watch_goes_on_after_a_revision_until_that_is_forgotten() {
+  void a_watch_can_start_after_a_revision_until_its_history_is_dropped() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 1 /map/m/b");
     assertThat(curl("curl '/watch/m?after=1'  # \"key\":\"b\"")).doesNotContain("\"key\":\"a\"");
@@ -133,7 +133,7 @@ class StructuresRouteTest {
                         .take(1)
                         .runFold(ByteString.emptyByteString(), ByteString::concat, materializer))
             .thenApply(ByteString::utf8String);
-    while (!next.isDone()) { // it begins with what happens after it was asked
+    while (!next.isDone()) { // the watch sees only changes made after it has started
       curl("curl -X DELETE /map/m/a");
       curl("curl -X PUT --data-binary 2 /map/m/a");
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/raft} and {@code bin/load} at a node whose certificate names 127.0.0.1. */
+/** Tests {@code bin/raft} and {@code bin/load} against a node whose certificate names 127.0.0.1. */
 @Tag("slow")
 class ToolsOverHttpsTest {
   private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";
@@ -75,7 +75,7 @@ class ToolsOverHttpsTest {
   }
 
   private int serve(HttpProtection protection) {
-    node.leader = NodeId.of("a"); // no other one is asked
+    node.leader = NodeId.of("a"); // so that the tools contact no other node
     return serve(node, protection);
   }
 
@@ -93,7 +93,7 @@ class ToolsOverHttpsTest {
     return serve(protection(certificate));
   }
 
-  /** With that certificate; it knows the token and the worker. */
+  /** Returns a protection that presents the named certificate, and accepts the token or the worker's certificate. */
   private static HttpProtection protection(String certificate) {
     return HttpProtection.of(
         directory.resolve("token"),
@@ -110,7 +110,7 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void all_may_look_and_who_shows_the_token_or_a_certificate_may_administer() {
+  void reads_are_open_and_administration_needs_the_token_or_a_certificate() {
     String url = "https://127.0.0.1:" + serve("node");
     assertThat(raft(0, "status", "--node", url + "/")).contains("a  follower  term 3");
     assertThat(raft(1, "snapshot", "--node", url)).contains("its token");
@@ -157,7 +157,7 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void who_takes_the_wrong_scheme_is_told_the_right_one() {
+  void the_error_for_a_wrong_scheme_suggests_the_right_one() {
     String secure = "127.0.0.1:" + serve("node");
     String plain = "127.0.0.1:" + serve(HttpProtection.none());
     assertThat(raft(1, "status", "--node", secure)).contains("--node https://" + secure);
@@ -213,7 +213,7 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void files_that_cannot_be_used_are_named_where_they_are_needed() {
+  void invalid_tls_files_are_reported_only_when_https_is_used() {
     String plain = "127.0.0.1:" + serve(HttpProtection.none());
     variables.put(AUTHORITIES, file("none.crt"));
     raft(0, "status", "--node", plain);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Watches over HTTP, without a socket. */
+/** Tests the watch route, without a socket. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WatchRouteTest {
   private final ActorTestKit kit =
@@ -49,7 +49,7 @@ class WatchRouteTest {
     return response;
   }
 
-  /** So many lines, or fewer if the watch ends. */
+  /** Reads {@code count} lines, or fewer if the watch ends. */
   private List<Config> lines(HttpResponse watch, int count) {
     return watch
         .entity()
@@ -92,7 +92,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_cursor_of_another_epoch_is_gone_even_if_the_log_has_passed_its_revision() {
+  void a_cursor_of_another_epoch_is_refused_even_if_the_log_has_passed_its_revision() {
     String cursor = cursorOfMap();
     node.epoch = -2;
     curl("curl -X PUT --data-binary 1 /map/m/b");
@@ -126,7 +126,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_wrong_start_is_refused() {
+  void invalid_watch_parameters_are_refused() {
     curl("curl /watch/m?cursor=  # ?cursor= takes the");
     curl("curl /watch/m?cursor=17  # ?cursor= takes the");
     curl("curl /watch/m?cursor=1-1&after=1  # either ?after= or ?cursor=");

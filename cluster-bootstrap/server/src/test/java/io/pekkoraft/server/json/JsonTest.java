@@ -26,7 +26,7 @@ final class JsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{", "[1,", "{} {}", "{a: 1}", "{\"a\"}"})
-  void other_text_is_refused(String text) {
+  void malformed_json_is_refused(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Json.parse(text));
   }
 

@@ -17,7 +17,7 @@ class KeyValueStoreTest {
   private long index = 10;
 
   @Test
-  void what_is_put_can_be_got_until_it_is_deleted() {
+  void a_value_can_be_read_until_it_is_deleted() {
     assertThat(apply(new KeyValueCommand.Get("k")).present()).isFalse();
     assertThat(apply(new KeyValueCommand.Put("k", bytes("one"))).present()).isFalse();
     assertThat(apply(new KeyValueCommand.Put("k", bytes("two"))).present()).isTrue();
@@ -42,7 +42,7 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void a_snapshot_makes_the_same_state_again_and_equal_states_give_equal_snapshots()
+  void a_snapshot_restores_the_same_state_and_equal_states_give_equal_snapshots()
       throws IOException {
     KeyValueStore other = new KeyValueStore();
     for (int i = 0; i < 500; i++) {
@@ -63,7 +63,7 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void a_captured_state_stays_as_it_was() throws IOException {
+  void later_writes_do_not_change_a_captured_state() throws IOException {
     apply(new KeyValueCommand.Put("a", bytes("1")));
     apply(new KeyValueCommand.Put("b", bytes("2")));
     byte[] then = snapshot(store);
@@ -78,7 +78,7 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void a_cut_or_lengthened_snapshot_is_refused_and_changes_nothing() throws IOException {
+  void a_truncated_or_padded_snapshot_is_refused_and_changes_nothing() throws IOException {
     apply(new KeyValueCommand.Put("k", bytes("value")));
     byte[] snapshot = snapshot(store);
     KeyValueStore restored = new KeyValueStore();
@@ -94,9 +94,9 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void commands_keep_their_bytes_and_limits() {
+  void the_command_encoding_is_stable_and_invalid_commands_are_refused() {
     byte[] put = new KeyValueCommand.Put("k", new byte[] {9}).toBytes();
-    assertThat(put).isEqualTo(new byte[] {1, 1, 0, 1, 'k', 9}); // the log's format: never to change
+    assertThat(put).isEqualTo(new byte[] {1, 1, 0, 1, 'k', 9}); // the log format must not change
     assertThat(
             new KeyValueCommand.Puts(
                     List.of(

@@ -67,7 +67,7 @@ class ServerStateTest {
     return out.toByteArray();
   }
 
-  /** Writes one large value of the store and one of a map, and returns weak references to both. */
+  /** Writes one large value to the store and one to a map, and returns weak references to both. */
   private static List<WeakReference<byte[]>> fill(ServerState state) {
     byte[] value = new byte[100_000];
     state.apply(new Now(1), new KeyValueCommand.Put("k", value).toBytes());
@@ -81,7 +81,7 @@ class ServerStateTest {
         .toList();
   }
 
-  /** Restores a snapshot, and counts the old values that the heap has when its reading begins. */
+  /** Restores a snapshot, and returns how many old values were still reachable when reading began. */
   private static long keptDuringRestore(
       ServerState state, byte[] snapshot, List<WeakReference<byte[]>> old) throws IOException {
     AtomicLong kept = new AtomicLong(-1);
@@ -100,7 +100,7 @@ class ServerStateTest {
   }
 
   @Test
-  void a_restore_frees_a_captured_state_that_waits_for_its_writer() throws IOException {
+  void a_restore_frees_a_captured_state_that_has_not_been_written_yet() throws IOException {
     ServerState state = new ServerState();
     List<WeakReference<byte[]>> old = fill(state);
     byte[] received = snapshot(state);
@@ -118,7 +118,7 @@ class ServerStateTest {
 
   @Test
   @Timeout(60)
-  void a_restore_ends_the_writing_of_a_snapshot_before_it_reads() throws Exception {
+  void a_restore_aborts_a_snapshot_in_progress_before_it_reads() throws Exception {
     ServerState state = new ServerState();
     List<WeakReference<byte[]>> old = fill(state);
     byte[] received = snapshot(state);
@@ -174,7 +174,7 @@ class ServerStateTest {
   }
 
   @Test
-  void a_snapshot_holds_both_and_one_of_the_store_alone_opens() throws IOException {
+  void snapshots_with_and_without_structures_can_be_restored() throws IOException {
     byte[] put = new KeyValueCommand.Put("k", "v".getBytes(UTF_8)).toBytes();
     KeyValueStore released = new KeyValueStore();
     released.apply(1, put);

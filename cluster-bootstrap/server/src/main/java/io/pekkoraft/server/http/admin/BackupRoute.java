@@ -19,15 +19,14 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /snapshot} has the state machine write a snapshot; {@code GET /backup} is a backup of
- * the group. Both cost as much as there is state, so they need the same permission as skipping a
- * command. A backup needs a majority, unless it is asked for with {@code ?consistency=local}.
+ * {@code POST /snapshot} writes a snapshot, and {@code GET /backup} streams a backup of the group. Their cost grows with the state, so both need administrator access.
+ * A backup needs a majority, unless it is requested with {@code ?consistency=local}.
  */
 public final class BackupRoute {
   public static final String SNAPSHOT = "/snapshot";
   public static final String BACKUP = "/backup";
 
-  /** Less than a connection may be idle. */
+  /** Shorter than the idle timeout of a connection. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final String STALE = "consistency=local";

@@ -19,17 +19,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Who the members are, and how they change:
+ * The routes that list and change the members:
  *
  * <ul>
  *   <li>{@code GET /members}
- *   <li>{@code POST /members}: {@code {"id":"d"}} makes one a voter, and with {@code "votes":false}
- *       a learner; {@code {"expected":[...],"members":[...]}} names all of them
+ *   <li>{@code POST /members}: {@code {"id":"d"}} makes a member a voter, or with {@code "votes":false} a learner; {@code {"expected":[...],"members":[...]}} replaces the whole list
  *   <li>{@code DELETE /members/ID}
- *   <li>{@code POST /transfer?to=ID}, or without {@code to} to the best-prepared member
+ *   <li>{@code POST /transfer?to=ID}; without {@code to}, the leader chooses its successor
  * </ul>
  *
- * <p>All but the first only if that is switched on, and from the machine itself or with a token.
+ * <p>Changes must be enabled in the configuration, and need administrator access.
  */
 public final class MembersRoute {
   public static final String PATH = "/members";
@@ -54,7 +53,7 @@ public final class MembersRoute {
   }
 
   /**
-   * @param body of a {@code POST}
+   * @param body the body of a {@code POST}
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request, String path, byte[] body) {
     if (!mayChange && !request.method().equals(HttpMethods.GET)) {

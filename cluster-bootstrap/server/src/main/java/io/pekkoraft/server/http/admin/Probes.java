@@ -8,11 +8,11 @@ import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** For load balancers and supervisors, which look at nothing but the status code. */
+/** Readiness and liveness probes for load balancers and supervisors, which read only the status code. */
 final class Probes {
   private Probes() {}
 
-  /** 200 if the node has a leader, and all that was answered up to a moment ago. */
+  /** Returns 200 if the member knows a leader and its state is recent. A full store still counts as ready: all members fill up together, so a load balancer would drop them all, and block the deletions that make room. */
   static HttpResponse ready(RaftStatus status) {
     if (status.configuration().isWitness(status.node())) {
       return Problem.unavailable("NotReady", "a witness takes no requests");
@@ -21,14 +21,14 @@ final class Probes {
     return health.ready() ? yes("ready") : Problem.unavailable("NotReady", health.reason());
   }
 
-  /** 200 unless only a new start can help. */
+  /** Returns 200 unless the node needs a restart. */
   static HttpResponse alive(RaftStatus status) {
     return RaftHealth.of(status).alive()
         ? yes("alive")
         : Problem.unavailable("MemberFailed", status.reason());
   }
 
-  /** A node that waits for the others to form the group is well. */
+  /** Returns a successful response, such as {@code {"alive":true}}. */
   static HttpResponse yes(String what) {
     return HttpResponse.create()
         .withEntity(ContentTypes.APPLICATION_JSON, Json.render(Map.of(what, true)));

@@ -19,9 +19,7 @@ import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /skip?index=INDEX&hash=HASH}: has a command skipped on all members. It changes what
- * clients were told is done, so the caller must show the node's token, or send it from the node's
- * own machine.
+ * {@code POST /skip?index=INDEX&hash=HASH} makes all members skip a command. This can undo a confirmed write, so it needs administrator access.
  */
 public final class SkipRoute {
   public static final String PATH = "/skip";
@@ -56,9 +54,9 @@ public final class SkipRoute {
   }
 
   /**
-   * What to type.
+   * Returns the curl command that skips the entry.
    *
-   * @param curl {@link HttpProtection#curl}
+   * @param curl the start of the command, from {@link HttpProtection#curl}
    */
   static String command(String curl, StoppedApplying stopped) {
     return "%s%s?index=%d&hash=%s'".formatted(curl, PATH, stopped.index(), stopped.hash());

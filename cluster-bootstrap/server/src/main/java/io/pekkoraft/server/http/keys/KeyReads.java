@@ -24,8 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /kv/KEY}: linearizable, or as {@link ConsistencyParameter} says. {@code Raft-Index}
- * tells up to where the answer includes the log.
+ * Handles {@code GET /kv/KEY}. Reads are linearizable unless {@link ConsistencyParameter} selects another level. The header {@code Raft-Index} gives the last log index that the response reflects.
  */
 public final class KeyReads {
   private final ServedNode node;
@@ -63,7 +62,7 @@ public final class KeyReads {
                             : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
   }
 
-  /** A client that waits for an index that is not applied yet learns how far this node is. */
+  /** Maps a refusal to a response. If a read timed out waiting for an index, the response reports the applied index. */
   private HttpResponse refused(Outcome why, ReadConsistency consistency) {
     return why instanceof Outcome.TimedOut late
             && consistency instanceof ReadConsistency.NotBefore bound

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see {@link
- * WriteLines}), and deletions by prefix. {@code Raft-Index} tells where in the log the write is.
+ * WriteLines}), and deletions by prefix. The header {@code Raft-Index} gives the write's log index.
+ *
+ * <p>These keys have no {@code ETag}, because each would need a revision in memory and in snapshots. Only maps support conditional writes.
  */
 public final class KeyWrites {
   private final ServedNode node;
@@ -90,7 +92,7 @@ public final class KeyWrites {
         () -> PrefixDeletes.delete(node.limits().state(), group, once, deletion, timeout));
   }
 
-  /** The time that the body takes to arrive is part of the request's. */
+  /** Writes one key. The time spent receiving the body counts towards the request timeout. */
   public CompletionStage<HttpResponse> put(String key, HttpRequest request, IdempotencyKey once) {
     long startNanos = System.nanoTime();
     return bodies.read(
@@ -104,7 +106,7 @@ public final class KeyWrites {
                 timeout.minusNanos(System.nanoTime() - startNanos)));
   }
 
-  /** Either all lines are understood, or nothing is written. */
+  /** Writes a batch. Nothing is written if any line is malformed. */
   public CompletionStage<HttpResponse> putMany(HttpRequest request, IdempotencyKey once) {
     long startNanos = System.nanoTime();
     return bodies.readLarge(
@@ -145,7 +147,7 @@ public final class KeyWrites {
         });
   }
 
-  /** Null if all of the writes are valid here. */
+  /** Returns an error response, or null if all writes are valid. */
   private @Nullable HttpResponse refusal(List<Write> writes) {
     for (Write write : writes) {
       if (write instanceof KeyValueCommand.Put put && put.value().length > maxValueBytes) {
@@ -181,7 +183,7 @@ public final class KeyWrites {
                     group, bytes, writes.size(), remaining, admission, Problem::of));
   }
 
-  /** Null if there is room. A retry needs none, unless it has to write the rest of a batch. */
+  /** Returns an error response, or null if there is room for the writes. A retry needs no room, unless part of its batch is still unwritten. */
   private @Nullable HttpResponse noRoom(List<Write> writes, IdempotencyKey once) {
     NodeLimits limits = node.limits();
     if (!WriteAdmission.admitsKey(limits, once, WriteAdmission.onlyFrees(writes))) {

@@ -21,7 +21,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node alone has applied, up to {@code Raft-Applied-Index}. It may be stale.
+ * Reads this node's local state, which may be stale. The header {@code Raft-Applied-Index} gives the applied index.
  *
  * <ul>
  *   <li>{@code GET /kv-local/KEY}: one value
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalReads {
   private static final String APPLIED_INDEX = "Raft-Applied-Index";
 
-  /** A listing holds on to the value that it is sending, which may be deleted meanwhile. */
+  /** The memory reserved for a listing, which retains the value that it is sending even if that value is deleted. */
   private static final long LISTING_BYTES = KeyValueCommand.MAX_VALUE_BYTES;
 
   private final ServedNode node;
@@ -85,8 +85,7 @@ public final class LocalReads {
   }
 
   /**
-   * Remembers only a key. The map's own iterator would keep deleted keys, or a whole replaced
-   * state, in the heap for as long as its client takes.
+   * An iterator that stores only its current key. The map's own iterator would retain deleted entries, or a whole replaced state, for as long as the client reads.
    */
   private static final class Cursor {
     private final KeyValueStore store;
@@ -106,7 +105,7 @@ public final class LocalReads {
       }
       Map.Entry<String, byte[]> entry = view.entries().ceilingEntry(from);
       if (entry != null) {
-        from = entry.getKey() + '\0'; // the first text after it
+        from = entry.getKey() + '\0'; // the smallest string greater than this key
       }
       return entry;
     }

@@ -25,20 +25,19 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one request. As many as fit travel as one command, which takes half the processor
- * time of a command for each; the answer says how each write ended.
+ * Proposes the writes of one {@code POST /kv}. They are packed into batch commands, which takes half the CPU time of one command per write. The response reports the outcome of each write.
  */
 final class ManyWrites {
-  /** So many commands wait for a majority at a time: those of other requests need room too. */
+  /** The maximum number of pending commands per request, which leaves room for other requests. */
   private static final int IN_FLIGHT = 8;
 
-  /** Larger commands cost no less for each write, and let others wait. */
-  private static final int MOST_TOGETHER_BYTES = 60 << 10;
+  /** Larger batches are no cheaper per write, and delay other requests. */
+  private static final int MAX_BATCH_BYTES = 60 << 10;
 
-  /** Lengths of a key and a value, as {@link Puts} has them. */
-  private static final int BYTES_BESIDE = 6;
+  /** The size of the key's and the value's length fields in {@link Puts}. */
+  private static final int LENGTH_FIELD_BYTES = 6;
 
-  /** The part that writes nothing, and ties an idempotency key to all the others. */
+  /** The part number of a command that writes nothing, and binds the idempotency key to a digest of the whole request. */
   private static final int DIGEST_PART = -1;
 
   private final List<String> notWritten = new ArrayList<>();
@@ -47,15 +46,15 @@ final class ManyWrites {
   private long lastIndex;
   private @Nullable Outcome firstFailure;
 
-  private record Together(int number, List<Write> writes) {}
+  private record Batch(int number, List<Write> writes) {}
 
-  private record Ended(List<Write> writes, Outcome outcome) {}
+  private record BatchResult(List<Write> writes, Outcome outcome) {}
 
   private ManyWrites() {}
 
   /**
-   * @param maxValueBytes a command that has such a value is small enough; so are several writes
-   * @param timeout after {@code startNanos} none is begun any more, and each has ended
+   * @param maxValueBytes the largest allowed value, which also limits the size of a batch
+   * @param timeout the time for all commands together, measured from {@code startNanos}
    */
   static CompletionStage<HttpResponse> propose(
       RaftGroup group,
@@ -72,17 +71,17 @@ final class ManyWrites {
               ? CompletableFuture.completedFuture(new Outcome.TimedOut(timeout))
               : once.propose(group, part, command.toBytes(), left);
         };
-    Function<Together, CompletionStage<Ended>> write =
-        together ->
+    Function<Batch, CompletionStage<BatchResult>> write =
+        batch ->
             propose
-                .apply(together.number(), command(together.writes()))
-                .thenApply(how -> new Ended(together.writes(), how));
-    List<Together> commands = commands(writes, maxValueBytes);
+                .apply(batch.number(), command(batch.writes()))
+                .thenApply(how -> new BatchResult(batch.writes(), how));
+    List<Batch> commands = commands(writes, maxValueBytes);
     if (!once.isGiven() || commands.size() < 2) {
       return new ManyWrites().run(commands, write, materializer);
     }
-    // Each part has a key of its own, so a reused key has to be noticed before most are written: by
-    // a digest of all parts if it was used for a batch, and by the first part otherwise.
+    // Each part has its own key, so reuse of the client's key must be detected up front. The digest
+    // detects an earlier multi-part request, and the first part detects any other request.
     String digest =
         IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
     return propose
@@ -91,7 +90,7 @@ final class ManyWrites {
             outcome ->
                 outcome instanceof Outcome.Committed
                     ? write.apply(commands.get(0))
-                    : CompletableFuture.completedFuture(new Ended(List.of(), outcome)))
+                    : CompletableFuture.completedFuture(new BatchResult(List.of(), outcome)))
         .thenCompose(
             first ->
                 first.outcome() instanceof Outcome.Committed
@@ -102,8 +101,8 @@ final class ManyWrites {
   }
 
   private CompletionStage<HttpResponse> run(
-      List<Together> commands,
-      Function<Together, CompletionStage<Ended>> write,
+      List<Batch> commands,
+      Function<Batch, CompletionStage<BatchResult>> write,
       Materializer materializer) {
     return Source.from(commands)
         .mapAsyncUnordered(IN_FLIGHT, write::apply)
@@ -111,28 +110,28 @@ final class ManyWrites {
         .thenApplyAsync(ManyWrites::answer, Runnable::run);
   }
 
-  /** The number of commands that carry these writes. */
+  /** Returns the number of commands that carry these writes. */
   static int parts(List<Write> writes, int maxValueBytes) {
     return commands(writes, maxValueBytes).size();
   }
 
-  /** Deletions come first, because they make room. No key occurs twice, so the order is free. */
-  private static List<Together> commands(List<Write> writes, int maxValueBytes) {
-    List<Together> commands = new ArrayList<>();
+  /** Splits the writes into batches. Deletions come first, because they make room. Reordering is safe, since no key occurs twice. */
+  private static List<Batch> commands(List<Write> writes, int maxValueBytes) {
+    List<Batch> commands = new ArrayList<>();
     for (Class<? extends Write> kind : List.of(Delete.class, Put.class)) {
       int room = 0;
       for (Write write : writes) {
         if (!kind.isInstance(write)) {
           continue;
         }
-        // A letter of Java has at most 3 bytes in UTF-8.
+        // A Java char takes at most 3 bytes in UTF-8.
         int bytes =
-            BYTES_BESIDE
+            LENGTH_FIELD_BYTES
                 + 3 * write.key().length()
                 + (write instanceof Put put ? put.value().length : 0);
         if (bytes > room) {
-          commands.add(new Together(commands.size(), new ArrayList<>()));
-          room = Math.min(maxValueBytes, MOST_TOGETHER_BYTES);
+          commands.add(new Batch(commands.size(), new ArrayList<>()));
+          room = Math.min(maxValueBytes, MAX_BATCH_BYTES);
         }
         room -= bytes;
         commands.get(commands.size() - 1).writes().add(write);
@@ -142,7 +141,7 @@ final class ManyWrites {
   }
 
   /**
-   * @param writes all of one kind
+   * @param writes either only puts or only deletes
    */
   private static KeyValueCommand command(List<Write> writes) {
     if (writes.size() == 1) {
@@ -153,7 +152,7 @@ final class ManyWrites {
         : new KeyValueCommand.Deletes(writes.stream().map(Write::key).toList());
   }
 
-  private ManyWrites add(Ended command) {
+  private ManyWrites add(BatchResult command) {
     if (command.outcome instanceof Outcome.Committed committed) {
       written += command.writes.size();
       lastIndex = Math.max(lastIndex, committed.index());

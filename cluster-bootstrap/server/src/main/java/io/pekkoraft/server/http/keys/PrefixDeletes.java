@@ -37,10 +37,9 @@ final class PrefixDeletes {
   }
 
   /**
-   * The prefix that a request names. An empty one is refused, since a script's variable may be
-   * unset.
+   * Returns the prefix to delete. An empty {@code ?prefix=} is rejected, since it may come from an unset variable in a script.
    *
-   * @throws IllegalArgumentException for the client
+   * @throws IllegalArgumentException if the parameters are invalid; the client gets the message
    */
   static String prefix(HttpRequest request) {
     List<Pair<String, String>> parameters = request.getUri().query().toList();
@@ -56,7 +55,7 @@ final class PrefixDeletes {
     return parameters.get(0).second();
   }
 
-  /** The answer while some member does not know the commands that delete several keys. */
+  /** Returns the response for a group in which an older member cannot delete several keys at once. */
   static HttpResponse needsUpgrade() {
     return Problem.of(
         new Outcome.Rejected(

@@ -17,9 +17,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /kv}: on each line a JSON object with {@code key} and {@code value}, both
- * text; or with {@code base64} in place of {@code value}, for bytes that are no text; or with
- * {@code "delete":true}.
+ * Parses the body of {@code POST /kv}. Each line is a JSON object with a {@code key} and one of: {@code value} for text, {@code base64} for binary data, or {@code "delete":true}.
  */
 public final class WriteLines {
   private static final String KEY = "key";
@@ -27,17 +25,17 @@ public final class WriteLines {
   private static final String BASE64 = "base64";
   private static final String DELETE = "delete";
 
-  /** More than a line has, so that a line with a field too many is told its form. */
+  /** More than a valid line needs, so that a line with an extra field gets the error that describes the format. */
   private static final int MAX_VALUES = 32;
 
-  /** The objects of one parsed line in the heap. */
+  /** The heap overhead of one parsed line. */
   private static final int LINE_BYTES = 160;
 
   private static final int SHORTEST_LINE_BYTES = 22;
 
   private WriteLines() {}
 
-  /** The heap that parsing takes, apart from the keys and values themselves. */
+  /** Estimates the heap that parsing needs, excluding the keys and values themselves. */
   static long overheadBytes(ByteString body) {
     long lines = 1;
     for (ByteBuffer block : body.getByteBuffers()) {
@@ -49,10 +47,10 @@ public final class WriteLines {
   }
 
   /**
-   * The writes, of lines with the same key only the last one; empty lines are none.
+   * Returns the writes. If a key occurs on several lines, the last one wins. Empty lines are skipped.
    *
    * @throws RequestJson.TooLongException if a string is longer than any value may be
-   * @throws IllegalArgumentException for people, if any line is something else
+   * @throws IllegalArgumentException if a line is malformed; the client gets the message
    */
   public static List<Write> parse(ByteString body) {
     Map<String, Write> writes = new LinkedHashMap<>();
@@ -89,7 +87,7 @@ public final class WriteLines {
   private static Write write(Map<String, @Nullable Object> line) throws CharacterCodingException {
     if (line.size() == 2 && line.get(KEY) instanceof String key) {
       bytes(key);
-      new KeyValueCommand.Get(key).toBytes(); // refuses what no command may have
+      new KeyValueCommand.Get(key).toBytes(); // validates the key's length
       if (line.get(TEXT) instanceof String text) {
         return new Put(key, bytes(text));
       }
@@ -105,7 +103,7 @@ public final class WriteLines {
             + " {\"key\":\"KEY\",\"base64\":\"BYTES\"} or {\"key\":\"KEY\",\"delete\":true}");
   }
 
-  /** Half of a character, which JSON can write, would become a question mark. */
+  /** Encodes text as UTF-8. Rejects an unpaired surrogate, which JSON allows and {@code getBytes} would turn into a question mark. */
   public static byte[] bytes(String text) throws CharacterCodingException {
     ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
     byte[] bytes = new byte[encoded.remaining()];
@@ -118,7 +116,7 @@ public final class WriteLines {
     if (line.apply(0) == '[') {
       return ". Send one object on each line, as jq -c '.[]' writes them";
     }
-    // This is what curl -d @FILE makes of several lines.
+    // curl -d @FILE strips the line breaks, which causes this error.
     return isWholeBody && wrong instanceof RequestJson.TrailingValueException
         ? ". Several lines have lost their ends: curl keeps them with --data-binary, not with -d"
         : "";

@@ -3,16 +3,15 @@ package io.pekkoraft.server.http.limits;
 import io.pekkoraft.message.KeyRoom;
 
 /**
- * Divides the heap among everything that clients can make grow. The shares depend only on the size
- * of the heap, so equal nodes are full at the same point, whatever their collectors do.
+ * Divides the heap among the resources that grow with client activity. The shares depend only on the heap size, not on the garbage collector, so nodes with equal heaps are full at the same point.
  */
 public record HeapShares(long heapBytes) {
   private static final long MIB = 1 << 20;
 
-  /** An idle node, the history of watches, and the least that the log and HTTP need. */
+  /** The memory for an idle node, the change history for watches, and the minimum for the log and HTTP. */
   private static final long FIXED_BYTES = 80 * MIB;
 
-  /** Lets a heap of 512 MiB have the library's default, 32 MiB. */
+  /** Chosen so that a heap of 512 MiB retains 32 MiB of log, which is the library's default. */
   private static final long HEAP_PER_LOG_BYTE = 14;
 
   private static final long HEAP_WITHOUT_LOG_BYTES = 64 * MIB;
@@ -23,35 +22,35 @@ public record HeapShares(long heapBytes) {
     return new HeapShares(Runtime.getRuntime().maxMemory());
   }
 
-  /** For keys, values, locks and idempotency keys. */
+  /** Returns the share for keys, values, locks and idempotency keys. */
   long storeBytes() {
     return Math.max(heapBytes / 8, (heapBytes - FIXED_BYTES) / 3 * 2);
   }
 
-  /** The part of {@link #storeBytes} that idempotency keys may take by default. */
+  /** Returns the part of {@link #storeBytes} that idempotency keys may take by default. */
   public long idempotencyKeyBytes() {
     return Math.max(
         KeyRoom.LOWEST_LIMIT_BYTES, Math.min(KeyRoom.HIGHEST_LIMIT_BYTES, storeBytes() / 4));
   }
 
-  /** The most that a setting may give them, so that they cannot fill the store. */
+  /** Returns the highest configurable limit for idempotency keys, which keeps them from filling the store. */
   public long mostIdempotencyKeyBytes() {
     return Math.max(KeyRoom.LOWEST_LIMIT_BYTES, storeBytes() / 4 * 3);
   }
 
-  /** For the bodies of requests and answers in transit. */
+  /** Returns the share for request and response bodies in transit. */
   long bufferBytes() {
     return heapBytes / 8;
   }
 
   /**
-   * The most that {@code pekko-raft.retained-log-bytes} should be; the log may take four times it.
+   * Returns the highest suitable {@code pekko-raft.retained-log-bytes}. The log may use four times that much.
    */
   public long retainedLogBytes() {
     return Math.max(2 * MIB, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_LOG_BYTE);
   }
 
-  /** The most that {@code pekko.http.server.max-connections} should be. */
+  /** Returns the highest suitable {@code pekko.http.server.max-connections}. */
   public long connections() {
     return Math.max(MIN_CONNECTIONS, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_CONNECTION);
   }

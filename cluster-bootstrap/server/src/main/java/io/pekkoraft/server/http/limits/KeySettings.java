@@ -4,16 +4,16 @@ import io.pekkoraft.message.KeyRoom;
 import java.time.Duration;
 
 /**
- * How the node keeps idempotency keys.
+ * The settings for idempotency keys.
  *
- * @param tableBytes the room for all keys with their answers
+ * @param tableBytes the size limit for all keys and their stored answers
  * @param keptFor how long the answer to a write is remembered
  */
 public record KeySettings(long tableBytes, Duration keptFor) {
   public static final String KEPT_FOR = "pekko-raft.node.http.keep-idempotency-keys";
   public static final Duration DEFAULT_KEPT_FOR = Duration.ofMinutes(10);
 
-  /** The consequence of a full table, and what to do about it. */
+  /** Describes the consequence of a full table, and the remedy. */
   String advice() {
     return ("writes with a new Idempotency-Key are refused until older keys expire, %s after their"
             + " first use. Writes without one go on, and the last eighth of the table is kept for"
@@ -22,7 +22,7 @@ public record KeySettings(long tableBytes, Duration keptFor) {
         .formatted(inWords(keptFor), KEPT_FOR, KeyRoom.SETTING);
   }
 
-  /** In the largest unit that divides it, as the configuration accepts it. */
+  /** Formats a duration in the configuration's syntax, using the largest unit that gives a whole number. */
   public static String inWords(Duration time) {
     long seconds = time.toSeconds();
     if (time.toNanosPart() != 0 || seconds == 0) {

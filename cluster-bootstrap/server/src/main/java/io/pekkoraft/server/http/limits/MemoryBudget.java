@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory that all requests and answers in transit share. A request reserves what it needs in a
  * {@link Lease} before it allocates. If there is no room, slow clients are dropped to make some; if
- * that is not enough, the request is refused. Safe to use from any thread.
+ * that is not enough, the request is refused. Slow clients are dropped only then, because a fixed minimum rate would also abort a backup over a slow link. Thread-safe.
  */
 public final class MemoryBudget {
   /**
-   * So much needs no reservation, because the limit on connections bounds it. Small reads,
-   * deletions and lock requests therefore go on while the budget is used up.
+   * The memory that a request may use without a reservation. The connection limit bounds the total. Small reads,
+   * deletions and lock requests therefore still work when the budget is exhausted.
    */
   public static final int FREE_BYTES = 32 << 10;
 
-  /** A client is slow if it has not sent or taken {@link #PROGRESS_BYTES} in this time. */
+  /** A client is slow if it has not sent or received {@link #PROGRESS_BYTES} in this time. */
   public static final Duration PATIENCE = Duration.ofSeconds(2);
 
   static final int PROGRESS_BYTES = 256 << 10;
 
-  /** No connection is idle for so long, so nobody will fetch such an answer any more. */
+  /** Longer than a connection's idle timeout, so a transfer without progress for this long counts as abandoned. */
   private static final Duration ABANDONED = Duration.ofMinutes(2);
 
   private final long limit;
@@ -36,7 +36,7 @@ public final class MemoryBudget {
   private long used;
 
   /**
-   * @param onDrop told of each slow client that is dropped for lack of room
+   * @param onDrop called for each slow client that is dropped for lack of room
    */
   MemoryBudget(long limit, LongSupplier nanos, Runnable onDrop) {
     this.limit = limit;
@@ -48,7 +48,7 @@ public final class MemoryBudget {
     return limit;
   }
 
-  /** The most that one request can ever get, while no other one holds anything. */
+  /** Returns the largest possible reservation, which is granted only while no other request holds memory. */
   long maxLeaseBytes() {
     return 2 * limit;
   }
@@ -69,7 +69,7 @@ public final class MemoryBudget {
     return slow.isPresent();
   }
 
-  /** A lease that holds nothing yet. */
+  /** Returns a new, empty lease. */
   public Lease lease() {
     return new Lease();
   }
@@ -109,9 +109,9 @@ public final class MemoryBudget {
     }
 
     /**
-     * From now on it depends on the client when the memory is free, so a slow one may be dropped.
+     * Marks the lease as waiting for its client, so that a slow client may be dropped.
      *
-     * @param abortTransfer ends the transfer and lets go of its memory; must not block
+     * @param abortTransfer ends the transfer and frees its memory; must not block
      */
     public void dropWhenSlow(Runnable abortTransfer) {
       synchronized (MemoryBudget.this) {
@@ -120,7 +120,7 @@ public final class MemoryBudget {
       }
     }
 
-    /** Lets this lease grow beside the other one, even if that has taken the whole budget. */
+    /** Links this lease to another lease of the same request, so that it can grow even if the other holds the whole budget. */
     void serve(Lease other) {
       synchronized (MemoryBudget.this) {
         served = other;
@@ -134,7 +134,7 @@ public final class MemoryBudget {
       }
     }
 
-    /** The client has sent or taken so many more bytes. */
+    /** Records that the client has sent or received more bytes. */
     void transferred(int more) {
       synchronized (MemoryBudget.this) {
         bytesSinceProgress += more;
@@ -144,7 +144,7 @@ public final class MemoryBudget {
       }
     }
 
-    /** Gives everything back for good. May be called more than once. */
+    /** Releases the reservation permanently. May be called more than once. */
     public void close() {
       synchronized (MemoryBudget.this) {
         set(0);
@@ -183,7 +183,7 @@ public final class MemoryBudget {
       if (counted == 0) {
         leases.remove(this);
       } else if (leases.add(this)) {
-        noteProgress(); // a watch that had nothing to send was not slow
+        noteProgress(); // the idle time of a watch must not count as slowness
       }
     }
 

@@ -18,20 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows how full each limited resource of a node is, and counts the refusals. Safe to use from any
- * thread.
+ * Tracks the usage of each limited resource of a node, and counts the refusals. Thread-safe.
+ *
+ * <p>Memory use is calculated, not measured, because a garbage collector's figures come late and include garbage. The estimates are conservative, so requests are refused before the heap is really full.
  */
 public final class NodeLimits {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLimits.class);
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
-  /** The use of the buffers changes too quickly to be sampled: a refusal shows for this long. */
+  /** Buffer usage changes too quickly to be sampled, so the buffers count as full for this long after a refusal. */
   private static final Duration RECENT = Duration.ofSeconds(10);
 
-  /** Maps refuse a value that does not fit, so they are full when the largest one would not. */
+  /** The maps count as full when an entry of this size no longer fits. */
   private static final long LARGEST_ENTRY_BYTES = (1 << 20) + 2048;
 
-  /** This part of the table of idempotency keys is kept for deletions and releases. */
+  /** One eighth of the table of idempotency keys is reserved for deletions and lock releases. */
   private static final int KEYS_OF_DELETIONS_PART = 8;
 
   private static final class Refusals {
@@ -77,7 +78,7 @@ public final class NodeLimits {
     this.budget = new MemoryBudget(shares.bufferBytes(), nanos, () -> refuse(Resource.BUFFERS));
   }
 
-  /** All resources, in the order of {@link Resource}. */
+  /** Returns the usage of all resources, in the order of {@link Resource}. */
   public List<Usage> usage() {
     return Stream.of(Resource.values()).map(this::usage).toList();
   }
@@ -119,7 +120,7 @@ public final class NodeLimits {
     return new Usage(resource, used, limit, isFull, refusals(resource).count.get());
   }
 
-  /** The part of the store that old values take until a snapshot is written. */
+  /** Returns the memory of old values that a snapshot in progress retains. */
   public long keptBytes() {
     return state.store().view().keptBytes() + state.structures().usage().keptBytes();
   }
@@ -142,12 +143,12 @@ public final class NodeLimits {
     return connections;
   }
 
-  /** Counts a refusal, warns of it once in a while, and returns the explanation for the client. */
+  /** Counts a refusal, logs a rate-limited warning, and returns the explanation for the client. */
   public String refuse(Resource resource) {
     return refuse(resource, usage(resource).explanation());
   }
 
-  /** The same with another explanation, for a part of the resource that is used up. */
+  /** Counts a refusal with a custom explanation, such as an exhausted quota within the resource. */
   public String refuse(Resource resource, String explanation) {
     Refusals counted = refusals(resource);
     long now = nanos.getAsLong();

@@ -26,11 +26,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's share of the {@link MemoryBudget}, from its first byte until the client has taken
- * the answer. It travels as an attribute of the request.
+ * One request's share of the {@link MemoryBudget}, from its first byte until the client has received the response. It is stored in an attribute of the request.
  */
 public final class RequestMemory {
-  /** Closes the connection that a request came by. */
+  /** The attribute with the action that closes the request's connection. */
   public static final AttributeKey<Runnable> DROP_CONNECTION =
       AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
 
@@ -44,7 +43,7 @@ public final class RequestMemory {
   /** An answer of the state machine is in memory twice: encoded and decoded. */
   private static final int ANSWER_COPIES = 2;
 
-  /** Status, metrics and errors stay below this, and are never refused. */
+  /** Only responses above this size can be refused. Status, metrics and error responses are smaller. */
   private static final int REFUSABLE_BYTES = 256 << 10;
 
   private static final Outcome NO_ROOM = new Outcome.Overloaded(Duration.ofSeconds(1));
@@ -61,9 +60,9 @@ public final class RequestMemory {
   }
 
   /**
-   * Lets a request be answered within the budget.
+   * Runs a route, and charges the request and its response to the budget.
    *
-   * @param route its stage must not fail
+   * @param route must return a stage that never fails
    */
   public static CompletionStage<HttpResponse> serve(
       NodeLimits limits,
@@ -78,7 +77,7 @@ public final class RequestMemory {
         .thenApplyAsync(response -> memory.send(response, isRead), Runnable::run);
   }
 
-  /** The memory of a request that came through {@link #serve}. */
+  /** Returns the memory of a request that has passed through {@link #serve}. */
   public static RequestMemory of(HttpRequest request) {
     return request.getAttribute(KEY).orElseThrow();
   }
@@ -87,7 +86,7 @@ public final class RequestMemory {
     return limits;
   }
 
-  /** Sets the reservation. Returns null if that worked, and otherwise the answer to give. */
+  /** Sets the reservation. Returns null on success, and otherwise an error response. */
   public @Nullable HttpResponse reserve(long bytes) {
     if (lease.resize(bytes)) {
       return null;
@@ -112,20 +111,19 @@ public final class RequestMemory {
     lease.keep();
   }
 
-  /** Gives back what is reserved. */
+  /** Releases the reservation. */
   public void release() {
     lease.resize(0);
   }
 
-  /** An outcome for a call that is not made. The client is told which resource is full. */
+  /** Records that a resource is full, and returns the outcome for the refused call. The response will name the resource. */
   public Outcome refuse(Resource resource) {
     refusal = limits.refusal(resource);
     return NO_ROOM;
   }
 
   /**
-   * Reads from the state machine, and reserves the memory of the answer before it is made. Most
-   * answers are small and need one read. For a large one the first read only finds the size.
+   * Reads from the state machine, and reserves memory for the answer before it is built. Most answers are small and need one read. For a large answer, the first read returns only the size. Reserving the maximum for every read would allow only a few concurrent reads.
    */
   public CompletionStage<ReadOutcome> read(
       RaftClient client, byte[] query, ReadConsistency consistency, Duration timeout) {
@@ -172,7 +170,7 @@ public final class RequestMemory {
     return CompletableFuture.completedFuture(new ReadOutcome.Refused(why));
   }
 
-  /** Keeps the reservation until the answer has left, and lets the budget end a slow one. */
+  /** Keeps the reservation until the response has been sent, and lets the budget drop a slow client. */
   private HttpResponse send(HttpResponse answer, boolean isRead) {
     HttpResponse refused = refusal;
     HttpResponse response =
@@ -195,7 +193,7 @@ public final class RequestMemory {
       return limits.refusal(Resource.BUFFERS);
     }
     lease.force(bytes);
-    // Copies, because a slice that waits for a slow client would keep the whole array.
+    // Each slice is copied, because it would retain the whole array while a slow client reads it.
     Source<ByteString, ?> pieces =
         Source.range(0, data.size() - 1, MemoryBudget.FREE_BYTES)
             .map(from -> data.slice(from, from + MemoryBudget.FREE_BYTES).compact());

@@ -3,23 +3,23 @@ package io.pekkoraft.server.http.limits;
 import java.util.Locale;
 
 /**
- * How much of one limited resource a node uses, at one instant.
+ * A node's usage of one limited resource, at one instant.
  *
  * @param used in the resource's {@link Resource#unit}; may be a little above the limit
- * @param isFull whether requests that need more of it are refused now
- * @param refusals the requests that were refused or dropped for lack of it since the node started
- * @param advice the consequence of the full state, and what to do about it
+ * @param isFull whether requests that need more of the resource are being refused
+ * @param refusals the number of requests refused or dropped for lack of the resource since startup
+ * @param advice the consequence of a full resource, and the remedy
  */
 public record Usage(
     Resource resource, long used, long limit, boolean isFull, long refusals, String advice) {
   private static final int MIB = 1 << 20;
 
-  /** Creates a usage with the advice that holds under all settings. */
+  /** Creates a usage with the resource's default advice. */
   public Usage(Resource resource, long used, long limit, boolean isFull, long refusals) {
     this(resource, used, limit, isFull, refusals, resource.advice());
   }
 
-  /** What can fill up. */
+  /** The limited resources. */
   public enum Resource {
     /** The share of the heap for keys, values, locks and idempotency keys. */
     STORE(
@@ -62,7 +62,7 @@ public record Usage(
       this.advice = advice;
     }
 
-    /** The name in JSON and in metrics, such as {@code idempotency_keys}. */
+    /** Returns the name used in JSON and metrics, such as {@code idempotency_keys}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -71,30 +71,30 @@ public record Usage(
       return unit;
     }
 
-    /** A few words for the full state, such as "the store is full". */
+    /** Returns a short description of the problem, such as "the store is full". */
     public String problem() {
       return problem;
     }
 
-    /** The consequence of the full state, and what to do about it. */
+    /** Describes the consequence of a full resource, and the remedy. */
     public String advice() {
       return advice;
     }
   }
 
-  /** The room that is left; never negative. */
+  /** Returns the remaining capacity, which is never negative. */
   public long left() {
     return Math.max(0, limit - used);
   }
 
-  /** The use in words, such as "31 of 32 MiB". */
+  /** Returns the usage as text, such as "31 of 32 MiB". */
   public String amount() {
     return resource.unit().equals("bytes")
         ? used / MIB + " of " + limit / MIB + " MiB"
         : used + " of " + limit;
   }
 
-  /** What a refused client and the log are told. */
+  /** Returns the message that is logged and sent to a refused client. */
   public String explanation() {
     return resource.problem() + " (" + amount() + "): " + advice;
   }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts the use of the node's limited resources into the reports that operators read. */
+/** Adds the node's resource usage to its status reports and metrics. */
 public final class UsageReport {
   private UsageReport() {}
 
@@ -38,7 +38,7 @@ public final class UsageReport {
             .collect(Collectors.joining("; ")));
   }
 
-  /** The queue is at its limit exactly while the resource is full: readers rely on that. */
+  /** Returns a queue that is at its limit if and only if the resource is full. Readers of the report rely on that. */
   private static Explanation.Queue queue(Usage usage) {
     long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);
     return new Explanation.Queue(usage.resource().label(), holds, usage.limit());

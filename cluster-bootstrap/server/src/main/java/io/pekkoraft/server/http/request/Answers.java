@@ -9,19 +9,19 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
-/** The parts of answers that several routes use. For errors see {@link Problem}. */
+/** Response helpers that several routes use. For errors, see {@link Problem}. */
 public final class Answers {
   public static final String RAFT_INDEX = "Raft-Index";
 
   private Answers() {}
 
-  /** The answer of a node whose group is not formed yet. */
+  /** Returns the response of a node whose group has not formed yet. */
   public static HttpResponse notStarted(ServedNode node) {
     return Problem.unavailable("NoGroup", node.whyNotStarted());
   }
 
   /**
-   * @param value never changed
+   * @param value is not copied, so it must not be modified afterwards
    */
   public static HttpResponse bytes(byte[] value) {
     return HttpResponse.create()

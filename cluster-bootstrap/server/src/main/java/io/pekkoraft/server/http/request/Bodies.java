@@ -30,26 +30,25 @@ public final class Bodies {
   public static final int MAX_BYTES = 8 << 20;
 
   /**
-   * Pekko's stages are Scala's: unless told where to go on they do so in the common pool, which on
-   * a machine with two processors starts a thread for each step.
+   * A same-thread executor. Without an explicit executor, Pekko's Scala-backed stages run their callbacks in the common pool, which starts a thread per task on a machine with two processors.
    */
-  private static final Executor AT_ONCE = Runnable::run;
+  private static final Executor SAME_THREAD = Runnable::run;
 
-  /** A body is in memory about so many times: as it came, parsed, and as a command. */
+  /** The approximate number of copies of a body in memory: raw, parsed, and encoded as a command. */
   public static final int COPIES = 3;
 
   private final Materializer materializer;
   private final Duration timeout;
 
   /**
-   * @param timeout a body has arrived by then, or is not waited for
+   * @param timeout how long to wait for a body
    */
   public Bodies(Materializer materializer, Duration timeout) {
     this.materializer = materializer;
     this.timeout = timeout;
   }
 
-  /** As {@link #readLarge}, for a body that is no larger than a value. */
+  /** Like {@link #readLarge}, but passes the body as one array. Use it only for bodies up to the size of a value. */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,
       int maxBytes,
@@ -59,10 +58,9 @@ public final class Bodies {
   }
 
   /**
-   * Hands a body on when it is there; answers the request itself if it does not come, or there is
-   * no room for it until the request is answered.
+   * Reads the body, and passes it to {@code then}. Returns an error response instead if the body is too large, times out, or does not fit the memory budget.
    *
-   * @param tooLarge what is said of one that has more than {@code maxBytes}
+   * @param tooLarge the error message for a body of more than {@code maxBytes}
    */
   public CompletionStage<HttpResponse> readLarge(
       HttpRequest request,
@@ -90,13 +88,12 @@ public final class Bodies {
                 failure == null
                     ? arrived.handTo(then)
                     : CompletableFuture.completedFuture(notRead(failure, tooLarge)),
-            AT_ONCE)
-        .thenComposeAsync(answer -> answer, AT_ONCE);
+            SAME_THREAD)
+        .thenComposeAsync(answer -> answer, SAME_THREAD);
   }
 
   /**
-   * Reserves memory as the bytes arrive, so that a client gets none by only announcing a length.
-   * After a refusal it discards the rest.
+   * Collects a body. Memory is reserved as the bytes arrive, so a client cannot claim memory just by announcing a length. After a refusal, the rest of the body is discarded.
    *
    * <p>The bytes are kept in blocks. G1 does not move large arrays, so a heap that holds large
    * values can lack room for one array of 8 MiB although a quarter of it is free.
@@ -131,7 +128,7 @@ public final class Bodies {
       return this;
     }
 
-    /** Blocks grow with the body, and end where it does. */
+    /** Adds a block. Block sizes grow with the body, but do not exceed its remaining length. */
     private void addBlock(int waitingBytes) {
       ByteString full = take();
       int size =
@@ -146,7 +143,7 @@ public final class Bodies {
       }
     }
 
-    /** Returns what has arrived, and keeps nothing. */
+    /** Returns the received bytes, and clears the buffer. */
     private ByteString take() {
       ByteString all = blocks.concat(ByteString.fromArrayUnsafe(last, 0, used));
       blocks = ByteString.emptyByteString();
@@ -162,8 +159,7 @@ public final class Bodies {
   }
 
   /**
-   * Answers when all of the body has come, though nobody wants it: many clients look for an answer
-   * only then, and would find their connection closed. Who asks before sending it is told at once.
+   * Discards the whole body before sending the refusal. Many clients read the response only after sending the body, and would otherwise see a closed connection. A client that sent {@code Expect} gets the refusal at once.
    */
   CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse refusal) {
     if (request.getHeader("Expect").isPresent()) {
@@ -175,7 +171,7 @@ public final class Bodies {
         .getDataBytes()
         .takeWithin(timeout)
         .runWith(Sink.ignore(), materializer)
-        .handleAsync((done, gone) -> refusal, AT_ONCE);
+        .handleAsync((done, gone) -> refusal, SAME_THREAD);
   }
 
   private static HttpResponse notRead(Throwable failure, String tooLarge) {
@@ -190,7 +186,7 @@ public final class Bodies {
         || cause instanceof ConnectionDroppedException
         || cause instanceof StreamTcpException
         || cause instanceof IOException) {
-      return Problem.malformed("the request ended before its body did"); // its client has gone
+      return Problem.malformed("the request ended before its body did"); // the client disconnected
     }
     throw new CompletionException(cause);
   }

@@ -13,15 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Limits how much a node admits by an outdated size of the store. {@link WriteAdmission} looks at
- * what this node has applied, which does not grow while the node lags. So after about 1 MiB of
- * writes, the next ones wait for a linearizable read, which this node answers only when it has
- * caught up. Safe to use from any thread.
+ * Keeps a lagging node from overfilling the store. {@link WriteAdmission} checks the size of the local state, which is too small while the node lags. So after about 1 MiB of writes, further writes wait for a linearizable read, which completes only when the node has caught up. Checking every write would cost a round trip each. Thread-safe.
  */
 public final class CatchUpCheck {
   private static final long UNCHECKED_BYTES = 1 << 20;
 
-  /** About what a key, a lock or an idempotency key takes beside its own bytes. */
+  /** The approximate overhead of a key, a lock or an idempotency key. */
   private static final long BYTES_PER_ITEM = 512;
 
   private static final byte[] SMALL_QUERY = Layout.query(new Query(Query.Kind.CHANGED, "", "", 0));
@@ -38,12 +35,12 @@ public final class CatchUpCheck {
   }
 
   /**
-   * Goes on with a write that may enlarge the store, at once or when this node has caught up.
+   * Runs a write that may enlarge the store, either at once or after this node has caught up.
    *
-   * @param bytes the whole size of the write: an outdated state may be wrong about what it replaces
+   * @param bytes the full size of the write, since a stale state cannot tell how much data it replaces
    * @param items the number of keys or locks that it writes
    * @param write decides on admission and proposes, within the time that is left
-   * @param refused makes the answer if this node has not caught up; nothing was proposed then
+   * @param refused builds the result if this node fails to catch up, in which case nothing is proposed
    */
   public <T> CompletionStage<T> whenRecent(
       RaftGroup group,

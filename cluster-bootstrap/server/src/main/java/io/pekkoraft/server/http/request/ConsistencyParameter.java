@@ -15,8 +15,8 @@ public final class ConsistencyParameter {
   private ConsistencyParameter() {}
 
   /**
-   * @param query behind the question mark; null if there is none
-   * @throws IllegalArgumentException for people, if it is anything else
+   * @param query the raw query string; null if there is none
+   * @throws IllegalArgumentException if the query is invalid; the client gets the message
    */
   public static ReadConsistency parse(@Nullable String query) {
     if (query == null) {

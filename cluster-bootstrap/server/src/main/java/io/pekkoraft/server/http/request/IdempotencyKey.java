@@ -17,10 +17,9 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * The header by which a client marks a write as a repetition of one that it has sent to any node,
- * so that it takes effect once.
+ * The {@code Idempotency-Key} header. Writes with the same key take effect only once, even if they are sent to different nodes.
  *
- * @param text empty if there is none
+ * @param text the key, or empty if the header is absent
  * @param keptFor how long the answer to the write is remembered
  */
 public record IdempotencyKey(String text, Duration keptFor) {
@@ -28,7 +27,7 @@ public record IdempotencyKey(String text, Duration keptFor) {
   private static final int MAX_BYTES = 200;
 
   /**
-   * @throws IllegalArgumentException if the header makes no sense
+   * @throws IllegalArgumentException if the header is repeated, empty or too long
    */
   public static IdempotencyKey of(HttpRequest request, Duration keptFor) {
     List<String> texts = new ArrayList<>();
@@ -52,7 +51,7 @@ public record IdempotencyKey(String text, Duration keptFor) {
     return new IdempotencyKey(text, keptFor);
   }
 
-  /** A short text that differs between requests that differ. */
+  /** Returns the SHA-256 hash of a request's pieces, in hexadecimal. */
   public static String digest(Stream<byte[]> pieces) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -68,19 +67,19 @@ public record IdempotencyKey(String text, Duration keptFor) {
   }
 
   /**
-   * Whether this member remembers an answer for each part of a request with this key. Proposing
-   * them then changes nothing.
+   * Returns whether this member has a stored answer for every part of the request. If so, proposing the parts again changes nothing.
    */
   public boolean isAnswered(ServerState state, int parts) {
     return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
   }
 
+  /** Returns the key of one part. It can collide with a client's own key, but the format must stay, or a retry at a node of another release would write the part twice. */
   private String ofPart(int part) {
     return part == 0 ? text : text + "/" + part;
   }
 
   /**
-   * @param part of the request that the command is; part 0 has the key itself
+   * @param part the command's number within the request; part 0 uses the key unchanged
    */
   public CompletionStage<Outcome> propose(
       RaftGroup group, int part, byte[] command, Duration timeout) {

@@ -64,9 +64,9 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   /**
-   * The conditions of a write, which the group checks in the same step as it writes.
+   * Returns the conditions for a write, which the group checks atomically with the write.
    *
-   * @throws IllegalArgumentException if the group has no such condition
+   * @throws IllegalArgumentException if the headers express an unsupported condition
    */
   public List<Condition> onWriteOf(String key) {
     if (ifMatch.size() > 1 || !ifNoneMatch.stream().allMatch(ANY::equals)) {
@@ -82,7 +82,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
       } else if (REVISION.matcher(tag).matches()) {
         conditions.add(revision(key, Long.parseLong(tag, 1, tag.length() - 1, 10)));
       } else {
-        conditions.addAll(List.of(present, absent)); // no key has this tag, so they cannot hold
+        conditions.addAll(List.of(present, absent)); // always false, since no key has this tag
       }
     }
     if (!ifNoneMatch.isEmpty()) {
@@ -91,12 +91,12 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     return conditions;
   }
 
-  /** The condition that a key has this revision; 0 means that it is absent. */
+  /** Returns the condition that a key has this revision; 0 means that the key is absent. */
   public static Condition revision(String key, long revision) {
     return new Condition(key, Condition.Test.REVISION, revision, new byte[0]);
   }
 
-  /** The answer that replaces that of a read whose condition is false; empty if all hold. */
+  /** Returns the 304 or 412 response that replaces a read's response; empty if all conditions hold. */
   public Optional<HttpResponse> insteadOf(HttpResponse answer) {
     if (isEmpty() || !answer.status().isSuccess()) {
       return Optional.empty();

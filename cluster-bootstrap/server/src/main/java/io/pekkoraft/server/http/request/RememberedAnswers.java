@@ -25,18 +25,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Gives {@code Idempotency-Key} its meaning on requests that are not commands of the state machine:
+ * Implements {@code Idempotency-Key} for requests that are not commands of the state machine:
  * membership changes, transfers and skips.
  *
- * <p>The answer to a successful request is stored in the group's structures, with a time to live,
- * before it is sent. A retry at any node finds it there. If no answer was stored, the retry is
- * carried out again; that is safe because these requests name the state that they want.
+ * <p>A successful response is stored in the group's structures, with a time to live, before it is sent. Members of every release support that, and a retry at any node finds the response there. If no response was stored, the retry runs again, which is safe because these requests name the desired state.
  */
 public final class RememberedAnswers {
-  /** No map can be named by HTTP that has this key, because a map's name is never empty. */
+  /** HTTP clients cannot access keys with this prefix, because a map's name is never empty. */
   private static final String PREFIX = "/idempotency/";
 
-  /** A node that has just removed itself may never learn that its answer was stored. */
+  /** Limits the wait, because a node that has just removed itself may never learn that its response was stored. */
   private static final Duration WAIT_FOR_STORING = Duration.ofSeconds(2);
 
   private static final Outcome LATE =
@@ -61,7 +59,7 @@ public final class RememberedAnswers {
     }
     String key = PREFIX + call.once().text();
     String digest = digest(call, body);
-    // If only the storing is late, the request itself still has its answer.
+    // If only storing the response times out, the client still gets the response.
     CompletableFuture<HttpResponse> done = new CompletableFuture<>();
     return lookUp(group, key, digest)
         .thenCompose(
@@ -84,7 +82,7 @@ public final class RememberedAnswers {
         .thenApply(answer -> answer.orElseGet(() -> done.getNow(Problem.of(LATE))));
   }
 
-  /** Empty if the request has to be carried out. */
+  /** Looks up the stored response. The result is empty if the request has to run. */
   private CompletionStage<Optional<HttpResponse>> lookUp(
       RaftGroup group, String key, String digest) {
     byte[] query = Layout.query(new Query(Query.Kind.ENTRY, key, "", 0));

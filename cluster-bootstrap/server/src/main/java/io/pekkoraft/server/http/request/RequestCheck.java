@@ -16,19 +16,19 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Refuses a request that has a parameter, a condition or a body that its route would not act on.
- * Carrying it out anyway would do something else than the client asked for.
+ * Ignoring such a part would give the client a result that it did not ask for.
  */
 public final class RequestCheck {
   /** Values have no modification date, and are written only as a whole. */
   private static final List<String> NOT_ON_WRITES =
       List.of("Content-Range", "Range", "If-Range", "If-Modified-Since", "If-Unmodified-Since");
 
-  /** The other ones are answered with the whole current value, as RFC 9110 provides. */
+  /** A read with any other range or date header gets the whole current value, as RFC 9110 allows. */
   private static final List<String> NOT_ON_READS = List.of("If-Unmodified-Since");
 
   private RequestCheck() {}
 
-  /** The answer to a request that the route cannot carry out as it is; empty if it can. */
+  /** Returns an error response if the route cannot honour the whole request; otherwise empty. */
   public static Optional<HttpResponse> refusal(
       Route route, Route.Call call, Preconditions conditions) {
     HttpRequest request = call.request();
@@ -95,7 +95,7 @@ public final class RequestCheck {
     return Optional.empty();
   }
 
-  /** The answer, with a header that names the parameters that the route has let pass unused. */
+  /** Adds a header to the response that lists the parameters that the route ignored. */
   public static HttpResponse namingIgnored(HttpResponse answer, Route route, RequestTarget target) {
     String ignored =
         target.parameterNames().stream()
@@ -107,7 +107,7 @@ public final class RequestCheck {
         : answer.addHeader(RawHeader.create("Raft-Ignored-Parameters", ignored));
   }
 
-  /** Whether a body says nothing. Some HTTP libraries cannot send a POST without one. */
+  /** Returns whether a body is empty or a placeholder. Some HTTP libraries cannot send a POST without a body. */
   public static boolean isBlank(byte[] body) {
     return Set.of("", "{}", "null").contains(new String(body, UTF_8).strip());
   }

@@ -16,17 +16,16 @@ import org.jspecify.annotations.Nullable;
  * and {@code ..}, even if they are percent-encoded; but a key may contain them, and would become
  * another key.
  *
- * @param path decoded; in a path a plus is a plus
- * @param query what follows the first question mark that was not encoded, as it is; null if there
- *     is none
+ * @param path the percent-decoded path; a plus sign is not decoded as a space
+ * @param query the raw query string; null if there is none
  */
 public record RequestTarget(String path, @Nullable String query) {
 
   /**
-   * @throws IllegalArgumentException for people, if its bytes are no text
+   * @throws IllegalArgumentException if the target is not percent-encoded UTF-8; the client gets the message
    */
   public static RequestTarget of(HttpRequest request) {
-    // There by the settings of HttpServer.
+    // HttpServer's settings make Pekko add this header.
     String target = request.getHeader(RawRequestURI.class).orElseThrow().uri();
     int end = target.indexOf('?');
     String path = end < 0 ? target : target.substring(0, end);
@@ -37,7 +36,7 @@ public record RequestTarget(String path, @Nullable String query) {
     return new RequestTarget(decoded(withoutHost(path)), query);
   }
 
-  /** The decoded names in the query, each as often as it stands there. */
+  /** Returns the decoded parameter names, including duplicates. */
   List<String> parameterNames() {
     return query == null
         ? List.of()
@@ -47,7 +46,7 @@ public record RequestTarget(String path, @Nullable String query) {
             .toList();
   }
 
-  /** A proxy may be sent the whole address. */
+  /** Strips the scheme and host from a target in absolute form, which clients send to proxies. */
   private static String withoutHost(String path) {
     int authority = path.startsWith("/") ? -1 : path.indexOf("://");
     if (authority < 0) {

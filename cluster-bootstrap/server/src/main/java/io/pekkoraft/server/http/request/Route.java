@@ -11,8 +11,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * One line of {@code Routes}: a method at a path, who may call it, and which parts of a request it
- * acts on. {@link RequestCheck} refuses a request that has any other part.
+ * One entry of {@code Routes}: a method and path, the required access, and the request parts that the route supports. {@link RequestCheck} refuses a request that has any other part.
  *
  * @param path may end with {@code *} or {@code *}{@code /*}; a star stands for any text
  * @param parameters the names that its query may have
@@ -34,7 +33,7 @@ public record Route(
     CONDITIONS,
     IDEMPOTENCY_KEY,
     /**
-     * Unknown parameters, which the answer names as ignored. Only for reports on the node: monitors
+     * Unknown parameters, which the response lists as ignored. Only status routes accept them: monitors
      * add parameters of their own, and refusing those would take a healthy node out of service.
      */
     OTHER_PARAMETERS
@@ -46,7 +45,7 @@ public record Route(
       return target.path();
     }
 
-    /** The rest of the path. */
+    /** Returns the rest of the path after the prefix. */
     public String after(String prefix) {
       return path().substring(prefix.length());
     }
@@ -64,7 +63,7 @@ public record Route(
     return new Route(Access.READ, HttpMethods.GET, path, handler, List.of(), Set.of(), "");
   }
 
-  /** The handler has to propose through {@link Call#once}. */
+  /** Creates a write route, whose handler must propose through {@link Call#once}. */
   public static Route write(HttpMethod method, String path, Handler handler) {
     return new Route(
         Access.WRITE, method, path, handler, List.of(), Set.of(Part.IDEMPOTENCY_KEY), "");

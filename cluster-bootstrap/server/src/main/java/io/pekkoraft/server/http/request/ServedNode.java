@@ -18,35 +18,34 @@ public interface ServedNode extends MemberLocations {
 
   Identity identity();
 
-  /** The group's member that runs here; null while the group is not formed. */
+  /** Returns the local member, or null until the group has formed. */
   @Nullable RaftGroup group();
 
-  /** Why {@link #group} is null, for people; empty if it is not. */
+  /** Returns a message that explains why {@link #group} is null; otherwise empty. */
   String whyNotStarted();
 
-  /** What this member has applied of the keys of {@code /kv}. */
+  /** Returns the local copy of the keys under {@code /kv}. */
   KeyValueStore store();
 
   Structures structures();
 
-  /** What is full, and how much room is left. */
   NodeLimits limits();
 
-  /** A page for people; without it there is none. */
+  /** Returns the status page, or null if the node serves none. */
   default @Nullable StatusPage page() {
     return null;
   }
 
-  /** Who may do what over its HTTP. */
+  /** Returns the access rules for HTTP. */
   default HttpProtection protection() {
     return HttpProtection.none();
   }
 
-  /** The host at which it listens for HTTP, as configured. */
+  /** Returns the configured host on which the node listens for HTTP. */
   default String httpHost() {
     return "127.0.0.1";
   }
 
-  /** What it measures of itself, as Prometheus reads it. */
+  /** Returns the metrics in the Prometheus text format. */
   String metrics();
 }

@@ -12,21 +12,19 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * The requests that wait for a majority. Before a stopping server closes their connections, it
- * tells them that their outcome is unknown.
+ * Tracks the requests that wait for a majority. A stopping server answers them with an unknown outcome before it closes their connections.
  */
 public final class WaitingRequests {
   private static final Outcome UNKNOWN =
       new Outcome.Indeterminate("this node is stopping, and no majority has answered yet");
 
-  private static final long TO_LEAVE_MILLIS = 100;
+  private static final long FLUSH_MILLIS = 100;
 
   private final Map<Object, CompletableFuture<HttpResponse>> waiting = new ConcurrentHashMap<>();
   private volatile boolean ended;
 
   /**
-   * The answer, or, if it does not come before the end, that it is unknown. After the end nothing
-   * is begun any more.
+   * Runs a request, and returns its response, or an unknown outcome if the server stops first. After {@link #end}, new requests are refused.
    */
   public CompletionStage<HttpResponse> await(Supplier<CompletionStage<HttpResponse>> request) {
     if (ended) {
@@ -54,8 +52,7 @@ public final class WaitingRequests {
   }
 
   /**
-   * Completes when nobody waits any more, at the latest after the grace, and the last answers have
-   * had the time to leave.
+   * Waits up to the grace period for the pending requests, and answers the rest with an unknown outcome. Completes after a short delay that lets the last responses be sent.
    */
   public CompletionStage<Void> end(Duration grace) {
     return CompletableFuture.allOf(waiting.values().toArray(CompletableFuture[]::new))
@@ -67,6 +64,6 @@ public final class WaitingRequests {
               waiting.values().forEach(request -> request.complete(Problem.of(UNKNOWN)));
             })
         .thenRunAsync(
-            () -> {}, CompletableFuture.delayedExecutor(TO_LEAVE_MILLIS, TimeUnit.MILLISECONDS));
+            () -> {}, CompletableFuture.delayedExecutor(FLUSH_MILLIS, TimeUnit.MILLISECONDS));
   }
 }

@@ -16,32 +16,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a write may be proposed. A full store refuses only what would enlarge it. The
- * decision is local and made before the log, because members with different heaps must apply the
- * same commands alike.
+ * Decides whether a write may be proposed. A full store refuses only writes that would enlarge it. The receiving node decides before the write reaches the log, because the state machine must give the same results on members with different heap sizes.
  */
 public final class WriteAdmission {
   /** While the store is not full, one value of the largest size always fits. */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
-  /** A full store lets values be replaced until a snapshot keeps this part of it in old ones. */
+  /** A full store allows overwrites until the old values that a snapshot retains reach one eighth of the store's limit. */
   private static final int KEPT_PART = 8;
 
   private WriteAdmission() {}
 
-  /** Whether these writes of {@code /kv} are all deletions. */
+  /** Returns whether these writes to {@code /kv} are all deletions. */
   public static boolean onlyFrees(List<KeyValueCommand.Write> writes) {
     return writes.stream().noneMatch(KeyValueCommand.Put.class::isInstance);
   }
 
-  /** Whether this command of the structures only removes keys or releases a lock. */
+  /** Returns whether the command only removes keys or releases a lock. */
   public static boolean onlyFrees(Command command) {
     return command instanceof Command.Update update
         ? update.changes().stream().allMatch(change -> change.kind() == Change.Kind.REMOVE)
         : command instanceof Command.Release;
   }
 
-  /** Whether the store takes these writes of {@code /kv}. */
+  /** Returns whether the store has room for these writes to {@code /kv}. */
   public static boolean admits(NodeLimits limits, List<KeyValueCommand.Write> writes) {
     return onlyFrees(writes)
         || admitsValues(
@@ -49,8 +47,7 @@ public final class WriteAdmission {
   }
 
   /**
-   * Whether there is room for a write's idempotency key. A retry needs none. The table is full a
-   * little below its limit, and the rest is for deletions and releases.
+   * Returns whether there is room for a write's idempotency key. A retry needs no room. The table counts as full a little below its limit, and the rest is reserved for deletions and lock releases.
    */
   public static boolean admitsKey(NodeLimits limits, IdempotencyKey once, boolean onlyFrees) {
     if (!once.isGiven() || limits.state().knowsKey(once.text())) {
@@ -67,7 +64,7 @@ public final class WriteAdmission {
         : growth <= store.left() + OVERDRAFT_BYTES;
   }
 
-  /** Whether the store takes a new owner of a lock, or a new place in its queue. */
+  /** Returns whether the store has room for a new lock owner or waiter. */
   public static boolean admitsOwner(NodeLimits limits) {
     return !limits.usage(Resource.STORE).isFull();
   }
@@ -90,7 +87,7 @@ public final class WriteAdmission {
     return proposal.get();
   }
 
-  /** Maps and locks have fixed limits too. The state machine checks those; this only counts. */
+  /** Counts a refusal by the state machine, which enforces the fixed limits on maps and locks. */
   private static Outcome counted(NodeLimits limits, Resource resource, Outcome outcome) {
     if (limits.usage(resource).isFull()
         && outcome instanceof Outcome.Committed committed

@@ -1,5 +1,5 @@
 /**
- * What all routes share: checking a request, reading its body, conditions and idempotency keys.
+ * Code shared by all routes: request validation, body reading, conditions and idempotency keys.
  * Start at {@link io.pekkoraft.server.http.request.Route}.
  */
 @InternalApi

@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The body of an answer in pieces of some kilobytes. Each part of its text is made only when the
- * client is ready for it, so a slow reader never has more than a piece of it in memory.
+ * Produces a response body in chunks of a few kilobytes. The text is generated on demand, so a slow reader keeps only one chunk in memory.
  */
 public final class AnswerChunks implements Iterator<ByteString> {
   private static final int PIECE_LENGTH = 8 << 10;
@@ -28,7 +27,7 @@ public final class AnswerChunks implements Iterator<ByteString> {
     this.parts = parts;
   }
 
-  /** Can be iterated once. */
+  /** Returns the chunks, which can be iterated only once. */
   public static Iterable<ByteString> of(Stream<Supplier<String>> parts) {
     AnswerChunks pieces = new AnswerChunks(parts.iterator());
     return () -> pieces;
@@ -55,7 +54,7 @@ public final class AnswerChunks implements Iterator<ByteString> {
   }
 
   /**
-   * The content of a JSON string, without its quotes.
+   * Returns the value as the content of a JSON string, without the quotes.
    *
    * @param value valid UTF-8
    */
@@ -75,7 +74,7 @@ public final class AnswerChunks implements Iterator<ByteString> {
     return IntStream.iterate(0, from -> from < value.length, from -> from + SLICE_BYTES);
   }
 
-  /** The first position, from this one on, that is not inside a character. */
+  /** Returns the first character boundary at or after the position. */
   private static int nextCharacter(byte[] utf8, int from) {
     int at = Math.min(from, utf8.length);
     while (at < utf8.length && (utf8[at] & 0xC0) == 0x80) {
@@ -87,7 +86,7 @@ public final class AnswerChunks implements Iterator<ByteString> {
   @Override
   public boolean hasNext() {
     if (!parts.hasNext()) {
-      parts = Collections.emptyIterator(); // an idle watch keeps this object, but no values
+      parts = Collections.emptyIterator(); // so that an idle watch does not retain the values
     }
     return parts.hasNext();
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.server.http.response;
 
-/** Ends the connection of a client that takes too much. It is no fault of the node. */
+/** Aborts the connection of a client that uses too many resources. It does not indicate a server error. */
 public final class ConnectionDroppedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -20,10 +20,13 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Errors as {@code application/problem+json} (RFC 9457). Beside its usual members each has {@code
- * outcome}, a fixed word for programs, and {@code done}: {@code "no"} if the request certainly had
- * no effect, {@code "unknown"} if it may have one, {@code "partly"} if some of its writes certainly
- * had theirs, and the others had not, or if newcomers were admitted that do not vote yet.
+ * Builds error responses as {@code application/problem+json} (RFC 9457), with two additional fields. {@code outcome} is a machine-readable error code, and {@code done} is one of:
+ *
+ * <ul>
+ *   <li>{@code "no"}: the request certainly had no effect
+ *   <li>{@code "unknown"}: the request may take effect
+ *   <li>{@code "partly"}: only some writes took effect, or new members were added but do not vote yet
+ * </ul>
  */
 public final class Problem {
   private static final ContentType.WithFixedCharset PROBLEM_JSON =
@@ -45,7 +48,7 @@ public final class Problem {
     return problem(StatusCodes.CONTENT_TOO_LARGE, "TooLarge", MembersResponse.NOT_DONE, detail);
   }
 
-  /** A key is not as it was to be. */
+  /** Returns the response for a failed precondition. */
   public static HttpResponse notMet(String detail) {
     return problem(StatusCodes.PRECONDITION_FAILED, "NotMet", MembersResponse.NOT_DONE, detail);
   }
@@ -84,7 +87,7 @@ public final class Problem {
         .addHeader(RawHeader.create("Allow", allowed));
   }
 
-  /** What a request about the members that was not done means over HTTP. */
+  /** Returns the response for a failed membership request. */
   public static HttpResponse of(Cause cause, String detail) {
     StatusCode status =
         switch (cause) {
@@ -101,12 +104,12 @@ public final class Problem {
         : problem;
   }
 
-  /** What Pekko refuses before anybody sees the request. */
+  /** Returns the response for a request that is rejected at the HTTP level, such as by Pekko's parser. */
   public static HttpResponse unreadable(StatusCode status, String detail) {
     return problem(status, "Malformed", MembersResponse.NOT_DONE, detail);
   }
 
-  /** For requests that a server which ends cannot answer any more. */
+  /** Returns the response for a request that is still pending when the server stops. */
   public static HttpResponse stopping() {
     return problem(
             StatusCodes.SERVICE_UNAVAILABLE,
@@ -116,7 +119,7 @@ public final class Problem {
         .addHeader(retryAfter(SOON));
   }
 
-  /** The node has no group to serve yet, or takes no part in it. */
+  /** Returns a 503 response for a request that had no effect. */
   static HttpResponse unavailable(String outcome, String detail, Duration retryAfter) {
     return problem(StatusCodes.SERVICE_UNAVAILABLE, outcome, MembersResponse.NOT_DONE, detail)
         .addHeader(retryAfter(retryAfter));
@@ -126,7 +129,7 @@ public final class Problem {
     return unavailable(outcome, detail, SOON);
   }
 
-  /** A deletion by prefix has deleted some keys, and has then been stopped. */
+  /** Returns the response for a deletion by prefix that failed after deleting some keys. */
   public static HttpResponse partlyDeleted(long deleted, Outcome why) {
     String detail = deleted + " keys are deleted; repeat the request for the rest: " + why;
     return problem(
@@ -147,7 +150,7 @@ public final class Problem {
   }
 
   /**
-   * What a proposal that was not committed means over HTTP.
+   * Returns the response for a proposal that was not committed. A reused idempotency key gives 409, and not the 422 of the IETF draft, because clients of 0.2.0 rely on that.
    *
    * @throws IllegalArgumentException if it was committed
    */
@@ -192,7 +195,7 @@ public final class Problem {
     throw new IllegalArgumentException("not a problem: " + outcome);
   }
 
-  /** A read was to include the log up to an index, which this node has not applied in time. */
+  /** Returns the response for a read that timed out waiting for this node to apply an index. */
   public static HttpResponse notApplied(Outcome.TimedOut late, long wanted, long applied) {
     String detail =
         "after %d ms this node has applied the log up to %d, not up to %d"
@@ -201,8 +204,7 @@ public final class Problem {
   }
 
   /**
-   * What became of many writes, of which some are done or may be. Those that are not listed are
-   * done.
+   * Returns the response for a batch that did not fully succeed. Keys in neither list were written.
    */
   public static HttpResponse ofMany(
       Outcome first, int written, List<String> notWritten, List<String> unknown) {

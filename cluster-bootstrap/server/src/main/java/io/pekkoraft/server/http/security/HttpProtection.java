@@ -22,12 +22,11 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may do what over HTTP.
+ * Authenticates and authorizes HTTP requests.
  *
- * <p>If a token or authorities for client certificates are configured, writing and administering
- * need those credentials, from every address, and reading can be made to need them too. Otherwise
- * everybody may read and write, except foreign web pages, and only users of the node's own machine
- * may administer: see {@link RequestOrigin}. Probes are always open.
+ * <p>If a token or client certificate authorities are configured, writes and administration need those credentials, and optionally reads do too. This includes requests from loopback, because a local proxy cannot reliably be told from a local user.
+ *
+ * <p>Otherwise everybody may read and write, except cross-origin web pages, and only users of the node's own machine may administer: see {@link RequestOrigin}. Probes are always open.
  */
 public final class HttpProtection {
   private static final String BEARER = "Bearer ";
@@ -52,16 +51,16 @@ public final class HttpProtection {
     this.sender = sender;
   }
 
-  /** Every program that reaches the port may write. */
+  /** Returns a protection without credentials, so every program that reaches the port may write. */
   public static HttpProtection none() {
     return of(null, null, null, null);
   }
 
   /**
-   * Files are read again when they change.
+   * Creates a protection from files, which are reloaded when they change.
    *
-   * @param tokenFile has the token alone; null for none
-   * @param certificate the node's certificate and those up to its authority, as PEM; null for none
+   * @param tokenFile a file that contains only the token; null for none
+   * @param certificate the node's certificate chain, as PEM; null for none
    * @param key its private key, as PEM
    * @param clientAuthorities certificates of authorities, as PEM; null for none
    * @throws IllegalArgumentException if a file cannot be used; the message says why
@@ -88,9 +87,9 @@ public final class HttpProtection {
   }
 
   /**
-   * The same protection, in which reads need credentials too.
+   * Returns a copy in which reads also need credentials.
    *
-   * @throws IllegalArgumentException if there are no credentials that a client could show
+   * @throws IllegalArgumentException if no credentials are configured
    */
   public HttpProtection withProtectedReads() {
     if (!hasCredentials()) {
@@ -101,7 +100,7 @@ public final class HttpProtection {
   }
 
   /**
-   * The same protection, with more hosts and web pages that are not foreign.
+   * Returns a copy that trusts the given host names and origins.
    *
    * @param ownHosts names by which users of this machine may reach the node
    * @param allowedOrigins web pages that may write
@@ -112,12 +111,12 @@ public final class HttpProtection {
         token, tls, asksClients, protectsReads, RequestOrigin.of(ownHosts, allowedOrigins));
   }
 
-  /** Whether writes need a token or a client certificate. */
+  /** Returns whether writes need a token or a client certificate. */
   public boolean hasCredentials() {
     return token != null || asksClients;
   }
 
-  /** Says who may read and write, for the log. */
+  /** Describes the access rules for a log message. */
   public String describe() {
     if (!hasCredentials()) {
       return "reads and writes are open to every program that reaches the port; set"
@@ -135,16 +134,16 @@ public final class HttpProtection {
     return asksClients ? "the token or a client certificate" : "the token";
   }
 
-  /** The chain that the node shows now, its own certificate first; empty without TLS. */
+  /** Returns the node's current certificate chain, leaf first; empty without TLS. */
   public List<X509Certificate> certificates() {
     return tls == null ? List.of() : tls.get().chain();
   }
 
   /**
-   * The beginning of a command that administers a node, up to the path.
+   * Returns the start of a curl command for an administrative request. The caller appends the path and the closing quote.
    *
-   * @param http where the node serves HTTP; null if it does not know
-   * @param host at which it listens
+   * @param http the node's HTTP address; null if it is unknown
+   * @param host the host on which the node listens
    */
   public String curl(@Nullable String http, String host) {
     String address = http == null ? "127.0.0.1:PORT" : http;
@@ -158,7 +157,7 @@ public final class HttpProtection {
         + (tls == null ? "'http://" + inUrl(host) + ":" + port : "'https://" + address);
   }
 
-  /** How a user of the node's machine reaches a node that listens at this host. */
+  /** Converts a bind host to the host that a local user would put in a URL. */
   private static String inUrl(String host) {
     if (List.of("0.0.0.0", "::", "[::]").contains(host)) {
       return "127.0.0.1";
@@ -166,12 +165,11 @@ public final class HttpProtection {
     return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
   }
 
-  /** What the node's addresses begin with. */
   public String scheme() {
     return tls == null ? "http" : "https";
   }
 
-  /** Makes the node's end of each connection; null without TLS. */
+  /** Returns a factory of server-side TLS engines; null without TLS. */
   public @Nullable Supplier<SSLEngine> engines() {
     Supplier<PemFiles.Tls> contexts = tls;
     return contexts == null
@@ -184,7 +182,7 @@ public final class HttpProtection {
         };
   }
 
-  /** The answer to a request that may not do what it asks for; empty if it may. */
+  /** Returns an error response if the request lacks the required access; otherwise empty. */
   public Optional<HttpResponse> refusal(HttpRequest request, Access access) {
     if (access == Access.PROBE || (access == Access.READ && !protectsReads)) {
       return Optional.empty();
@@ -193,7 +191,7 @@ public final class HttpProtection {
     if (isToken(after(BEARER, authorization))) {
       return Optional.empty();
     }
-    // A browser sends certificates and passwords by itself, also for a foreign page.
+    // Browsers send certificates and passwords automatically, even for cross-origin requests.
     if (sender.isForeignPage(request)) {
       return Optional.of(
           Problem.forbidden(
@@ -239,7 +237,7 @@ public final class HttpProtection {
         && MessageDigest.isEqual(token.get().getBytes(UTF_8), shown.getBytes(UTF_8));
   }
 
-  /** Empty if the header has another scheme. */
+  /** Returns the credentials after the scheme, or an empty string if the header uses another scheme. */
   private static String after(String scheme, String authorization) {
     return authorization.regionMatches(true, 0, scheme, 0, scheme.length())
         ? authorization.substring(scheme.length()).strip()

@@ -22,7 +22,7 @@ import org.apache.pekko.pki.pem.PEMDecoder;
 
 /**
  * Finds certificates and private keys in a PEM file (RFC 7468). Line ends and indentation do not
- * matter, and other text and other blocks are passed over, so one file may hold both. Each method
+ * matter, and other text and blocks are skipped, so one file may hold both certificates and a key. Each method
  * throws an {@code IllegalArgumentException} that names the file if it is unusable.
  */
 final class PemBlocks {
@@ -39,7 +39,7 @@ final class PemBlocks {
 
   private PemBlocks() {}
 
-  /** At least one, in the order of the file. */
+  /** Returns the certificates in file order. The list is never empty. */
   static List<X509Certificate> certificates(SecretFile file) {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(file, CERTIFICATE)) {
@@ -93,7 +93,7 @@ final class PemBlocks {
           ? DERPrivateKeyLoader.load(new PEMDecoder.DERData(PKCS1, key.bytes()))
           : pkcs8(key.bytes());
     } catch (GeneralSecurityException | RuntimeException damaged) {
-      // Without the cause, whose message may quote the key.
+      // The cause is omitted, because its message may quote the key.
       throw file.unusable("has a private key that is damaged, or is not RSA, EC or EdDSA");
     }
   }
@@ -104,7 +104,7 @@ final class PemBlocks {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
       } catch (InvalidKeySpecException another) {
-        // The key is of another algorithm.
+        // Try the next algorithm.
       }
     }
     return KeyFactory.getInstance("EdDSA").generatePrivate(encoded);

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS from files in PEM, for either end of a connection. */
+/** Builds TLS contexts from PEM files, for clients and servers. */
 public final class PemFiles {
   private static final char[] NO_PASSWORD = {};
   private static final String WRONG_ORDER =
@@ -31,16 +31,16 @@ public final class PemFiles {
   private PemFiles() {}
 
   /**
-   * @param chain the certificates that this end shows; empty if it shows none
+   * @param chain the certificates to present to the peer; may be empty
    */
   record Tls(SSLContext context, List<X509Certificate> chain) {}
 
   /**
-   * The files are read again when they change. The certificate and the key may be in one file.
+   * Returns a supplier of the TLS context, which reloads the files when they change. The certificate and the key may be in one file.
    *
-   * @param certificate the own one, and those up to its authority; null to show none
-   * @param key its private key
-   * @param authorities whose certificates are trusted; null for those that the JDK trusts
+   * @param certificate the certificate chain to present; null for none
+   * @param key the certificate's private key
+   * @param authorities the trusted certificate authorities; null for the JDK's defaults
    * @throws IllegalArgumentException if a file cannot be used; the message names the file and does
    *     not quote it
    */
@@ -50,7 +50,7 @@ public final class PemFiles {
     return () -> tls.get().context();
   }
 
-  /** Like {@link #context}, with the certificates. */
+  /** Like {@link #context}, but also supplies the certificate chain. */
   static Supplier<Tls> tls(
       @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
     if ((certificate == null) != (key == null)) {
@@ -66,10 +66,10 @@ public final class PemFiles {
           try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                certificate == null ? null : showing(chain, files.get(0), files.get(1)),
+                certificate == null ? null : keyManagers(chain, files.get(0), files.get(1)),
                 authorities == null
                     ? null
-                    : trusting(PemBlocks.certificates(files.get(files.size() - 1))),
+                    : trustManagers(PemBlocks.certificates(files.get(files.size() - 1))),
                 null);
             return new Tls(context, chain);
           } catch (IOException | GeneralSecurityException refused) {
@@ -78,7 +78,7 @@ public final class PemFiles {
         });
   }
 
-  private static KeyManager[] showing(
+  private static KeyManager[] keyManagers(
       List<X509Certificate> chain, SecretFile chainFile, SecretFile keyFile)
       throws IOException, GeneralSecurityException {
     PrivateKey key = PemBlocks.key(keyFile);
@@ -103,7 +103,7 @@ public final class PemFiles {
     return keys.getKeyManagers();
   }
 
-  private static TrustManager[] trusting(List<X509Certificate> authorities)
+  private static TrustManager[] trustManagers(List<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
@@ -116,7 +116,7 @@ public final class PemFiles {
     return trust.getTrustManagers();
   }
 
-  /** A key store takes any two, and then every handshake fails. */
+  /** Returns whether the keys match. A key store accepts a mismatched pair, and then every handshake fails. */
   private static boolean isPair(PrivateKey key, PublicKey certified)
       throws GeneralSecurityException {
     Signature signature =

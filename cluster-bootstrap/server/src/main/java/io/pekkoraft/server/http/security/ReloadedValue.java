@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReloadedValue<T> implements Supplier<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedValue.class);
-  private static final long LOOK_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final List<Path> files;
   private final Function<List<SecretFile>, T> maker;
@@ -25,7 +25,7 @@ public final class ReloadedValue<T> implements Supplier<T> {
   private long lookedNanos = System.nanoTime();
 
   /**
-   * @param maker gets the files in their order; throws {@code IllegalArgumentException} if one is
+   * @param maker builds the value from the files, in the given order; throws {@code IllegalArgumentException} if one is
    *     unusable
    * @throws IllegalArgumentException if a file cannot be read or used
    */
@@ -38,7 +38,7 @@ public final class ReloadedValue<T> implements Supplier<T> {
 
   @Override
   public synchronized T get() {
-    if (System.nanoTime() - lookedNanos >= LOOK_EVERY_NANOS) {
+    if (System.nanoTime() - lookedNanos >= CHECK_INTERVAL_NANOS) {
       lookedNanos = System.nanoTime();
       look();
     }

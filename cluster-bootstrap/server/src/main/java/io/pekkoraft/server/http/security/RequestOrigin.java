@@ -14,8 +14,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /**
- * Judges where a request comes from. A loopback address alone says little: a reverse proxy and a
- * browser on the node's machine have one too, and act for others.
+ * Determines where a request comes from. A loopback address does not prove a local user, because a reverse proxy or a browser on the same machine can send requests on behalf of others.
  *
  * @param ownHosts names of this machine beside {@code localhost} and the loopback addresses
  * @param allowedOrigins web pages that may write, as {@code https://host:port}
@@ -40,7 +39,7 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
     return new RequestOrigin(lower(ownHosts), lower(allowedOrigins));
   }
 
-  /** Why the sender does not count as a user of this machine; empty if it does. */
+  /** Returns the reason why the sender does not count as a local user; empty for a local user. */
   Optional<String> whyNotLocal(HttpRequest request) {
     boolean isLoopback =
         request
@@ -58,7 +57,7 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
       }
     }
     if (request.protocol().equals(HttpProtocols.HTTP_1_0)) {
-      // Unless it is told otherwise, nginx adds no header and sends our own address as the host.
+      // By default nginx adds no header and sets Host to this node's address, but uses HTTP/1.0.
       return Optional.of("it uses HTTP/1.0, as proxies do");
     }
     return isOwn(host(request))
@@ -67,8 +66,7 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
   }
 
   /**
-   * Whether a browser sends the request for a page that may not write here. That the origin equals
-   * the {@code Host} header is not enough: a foreign name can be made to resolve to this node.
+   * Returns whether the request comes from a web page that may not write. Comparing the origin with the {@code Host} header is not enough, because DNS rebinding can point any name at this node.
    */
   boolean isForeignPage(HttpRequest request) {
     String origin = lower(request.getHeader("Origin").map(HttpHeader::value).orElse(""));

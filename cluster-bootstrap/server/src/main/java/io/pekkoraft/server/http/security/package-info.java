@@ -1,5 +1,5 @@
 /**
- * Who may call which route: bearer tokens, TLS and client certificates. Start at {@link
+ * Access control for the routes: bearer tokens, TLS and client certificates. Start at {@link
  * io.pekkoraft.server.http.security.HttpProtection}.
  */
 @InternalApi

@@ -21,14 +21,14 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the keys of a map as JSON, as parts for {@link AnswerChunks}. */
+/** Renders the entries of a map as JSON, in parts for {@link AnswerChunks}. */
 public final class ItemJson {
   private static final int DECODED_AT_ONCE = 4096;
 
   private ItemJson() {}
 
   /**
-   * A value that is no text is in Base64; it is null if the key is gone.
+   * Renders one entry. A binary value is encoded in Base64, and a deleted key has the value null.
    *
    * @param prefix is left out of the key
    * @param more further fields, whose names sort between "base64" and "value"
@@ -48,7 +48,7 @@ public final class ItemJson {
         : AnswerChunks.between("{\"base64\":\"", AnswerChunks.base64(value), "\"," + inside + "}");
   }
 
-  /** One page of the keys of a map. */
+  /** Renders one page of a map's entries. */
   static HttpEntity.Chunked page(
       String prefix, List<Item> items, LineCursor cursor, boolean hasMore) {
     String rest =

@@ -4,11 +4,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a watch over HTTP continues. A revision alone is not enough: the connection can break
+ * The position from which an HTTP watch resumes. A revision alone is not enough: the connection can break
  * between two lines of one revision, and revisions repeat in another epoch.
  *
- * @param epoch of the revision; 0 if it is unknown
- * @param revision all changes up to it have been sent
+ * @param epoch the revision's epoch; 0 if it is unknown
+ * @param revision the last revision whose changes have all been sent
  * @param lines how many changes of the next revision have been sent too
  */
 record LineCursor(long epoch, long revision, int lines) {
@@ -16,7 +16,7 @@ record LineCursor(long epoch, long revision, int lines) {
       Pattern.compile("([0-9a-f]{1,16})-([0-9]{1,18})(?:-([0-9]{1,9}))?");
 
   /**
-   * @throws IllegalArgumentException if {@link #toString} has not written it
+   * @throws IllegalArgumentException if the text is not in the format of {@link #toString}
    */
   static LineCursor parse(String text) {
     Matcher parts = TEXT.matcher(text);

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** Locks and semaphores. */
+/** The routes of locks and semaphores. */
 final class LockRoute {
   private static final Outcome STILL_QUEUED =
       new Outcome.Indeterminate(
@@ -66,7 +66,7 @@ final class LockRoute {
     if (timeToLive.isZero()) {
       throw new IllegalArgumentException("a lock has a time to live, as ?ttl=30s");
     }
-    // What is left of the time is for the answer.
+    // A quarter of the timeout is reserved for the response.
     Duration most = timeout.multipliedBy(3).dividedBy(4);
     Duration wait = Collections.min(List.of(asked.duration("wait"), most));
     Duration inQueue = Collections.max(List.of(asked.duration("queue"), wait));
@@ -83,7 +83,7 @@ final class LockRoute {
   }
 
   /**
-   * @param token 0 for whatever the owner has
+   * @param token the token of the grant to release, or 0 for any grant of the owner
    */
   private CompletionStage<HttpResponse> release(StructureRequest asked, String name, long token) {
     return calls.update(
@@ -106,8 +106,8 @@ final class LockRoute {
           "a release with ?token= takes no Idempotency-Key until all members are upgraded; send it"
               + " without the header, it is safe to repeat");
     }
-    // Some member does not know that command yet. Looking first at least catches a request that
-    // was delayed on its way to this node.
+    // An older member cannot release by token. Checking the token first is not atomic, but it
+    // catches a request that was delayed on its way to this node.
     Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
     return waiting.await(
         () ->
@@ -136,9 +136,7 @@ final class LockRoute {
   }
 
   /**
-   * A request for a permit. Its place in the queue expires by log time, and the request is answered
-   * with what the log decides, unless the place outlasts its wait. It never withdraws: a withdrawal
-   * could arrive late, and take away what another request of the same owner was granted.
+   * A request for a permit. Its queue entry expires by log time, and the response reports the grant or the expiry. If {@code queue=} is longer than {@code wait=}, the response may be sent while the entry is still queued. The entry is never withdrawn, because a delayed withdrawal could revoke a later grant to the same owner.
    */
   private final class Acquisition {
     private final StructureRequest asked;
@@ -171,8 +169,7 @@ final class LockRoute {
     }
 
     /**
-     * With a key, the grant may be an old one that is only told again. The client counts the time
-     * to live from now, so the grant is renewed, and is not confirmed if it has ended.
+     * Builds the final response. With an idempotency key, the grant may be a stored answer to an earlier attempt. The client measures the time to live from this attempt, so the grant is renewed first. If it has ended, the request is rejected, or the client would work without the lock.
      */
     private CompletionStage<HttpResponse> decided(Answer answer) {
       if (answer.status() != Status.HELD || !asked.once().isGiven()) {
@@ -199,7 +196,7 @@ final class LockRoute {
       if (answered.answer().status() != Status.QUEUED || acquire.waitNanos() == 0) {
         return decided(answered.answer());
       }
-      look(answered.index());
+      checkQueue(answered.index());
       if (acquire.waitNanos() > wait.toNanos()) {
         return response.completeOnTimeout(
             verdict(answered.answer()),
@@ -210,8 +207,8 @@ final class LockRoute {
           Problem.of(STILL_QUEUED), deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    /** Looks at the queue now, and again whenever anything happens to the lock. */
-    private void look(long notBefore) {
+    /** Checks the queue now, and again whenever the lock changes. */
+    private void checkQueue(long notBefore) {
       if (response.isDone()) {
         return;
       }
@@ -227,7 +224,7 @@ final class LockRoute {
                 } else if (answered.answer().status() != Status.QUEUED) {
                   decided(answered.answer()).thenAccept(response::complete);
                 } else {
-                  var unusedToo = change.thenRun(() -> look(answered.index()));
+                  var unusedToo = change.thenRun(() -> checkQueue(answered.index()));
                 }
               });
     }

@@ -21,7 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of maps, and counters, which are keys too. */
+/** The routes of maps and counters. A counter is stored as a map entry. */
 final class MapRoute {
   private static final byte[] NO_BYTES = {};
 

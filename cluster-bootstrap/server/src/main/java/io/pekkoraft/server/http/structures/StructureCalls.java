@@ -33,7 +33,7 @@ final class StructureCalls {
   private final CatchUpCheck catchUp = new CatchUpCheck();
 
   /**
-   * @param executor makes text of long answers, so that the member's own thread does not
+   * @param executor renders large answers, which keeps that work off the member's thread
    */
   StructureCalls(Duration timeout, WaitingRequests waiting, Executor executor) {
     this.timeout = timeout;
@@ -79,7 +79,7 @@ final class StructureCalls {
             executor);
   }
 
-  /** Proposes the command if there is room for it. A retry needs none. */
+  /** Proposes the command if there is room for it. A retry needs no room. */
   CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
     if (WriteAdmission.onlyFrees(command)) {
@@ -98,8 +98,7 @@ final class StructureCalls {
   }
 
   /**
-   * An owner must not lose its lock because of what others have written. So a request that would be
-   * refused or delayed is first tried as a renewal, which needs no room and no recent state here.
+   * Acquires or renews a lock. An owner must not lose its lock because other clients fill the store. So a request that would be refused or delayed is first tried as a renewal, which needs neither room nor a catch-up check.
    */
   private CompletionStage<Said> acquire(
       StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {

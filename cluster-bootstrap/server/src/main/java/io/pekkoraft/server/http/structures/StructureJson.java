@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class StructureJson {
   private static final byte[] NO_BYTES = {};
 
-  /** A step has up to 1,000 conditions and as many changes, each with a few values. */
+  /** An update has up to 1,000 conditions and 1,000 changes, each with a few values. */
   private static final int MAX_VALUES = 10_000;
 
   private StructureJson() {}
 
-  /** {@code {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}. */
+  /** Parses a body such as {@code {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}. */
   public static Command.Update step(String prefix, ByteString body) {
     Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
     if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {

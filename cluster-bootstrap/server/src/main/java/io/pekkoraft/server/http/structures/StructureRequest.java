@@ -18,7 +18,7 @@ record StructureRequest(
     return request.method().name().equals(method);
   }
 
-  /** Also if nothing stands behind it, as where a script's variable is not set. */
+  /** Returns whether the parameter is present, even with an empty value, such as from an unset script variable. */
   boolean has(String name) {
     return request.getUri().query().get(name).isPresent();
   }
@@ -27,7 +27,7 @@ record StructureRequest(
     return request.getUri().query().get(name).orElse(otherwise);
   }
 
-  /** Zero without the parameter. */
+  /** Returns a duration parameter, or zero if it is absent. */
   Duration duration(String name) {
     return has(name) ? parseDuration(parameter(name, "")) : Duration.ZERO;
   }

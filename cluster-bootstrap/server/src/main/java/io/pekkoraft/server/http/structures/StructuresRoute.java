@@ -14,14 +14,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What an application has as {@code RaftStructures}:
+ * The HTTP equivalent of {@code RaftStructures}:
  *
  * <ul>
  *   <li>{@code GET}, {@code PUT}, {@code DELETE /map/MAP/KEY}: a key; {@code ?if=REVISION} (0: if
  *       it is absent), {@code ?ttl=30s}
- *   <li>{@code GET /map/MAP}: all keys, or {@code ?prefix=}, from {@code ?after=} on
- *   <li>{@code POST /map/MAP}: several keys in one step
- *   <li>{@code GET /watch/MAP}: what happens there, a line each; {@code ?prefix=}, {@code ?cursor=}
+ *   <li>{@code GET /map/MAP}: a page of keys; {@code ?prefix=}, {@code ?after=KEY}
+ *   <li>{@code POST /map/MAP}: an atomic update of several keys
+ *   <li>{@code GET /watch/MAP}: a stream of changes, one per line; {@code ?prefix=}, {@code ?cursor=}
  *       or {@code ?after=REVISION}
  *   <li>{@code GET}, {@code POST /counters/NAME?add=}
  *   <li>{@code GET}, {@code POST}, {@code DELETE /locks/NAME?owner=}; {@code POST} with {@code
@@ -49,7 +49,7 @@ public final class StructuresRoute {
   }
 
   /**
-   * @param body of a {@code PUT} or {@code POST}
+   * @param body the body of a {@code PUT} or {@code POST}
    */
   public CompletionStage<HttpResponse> handle(
       HttpRequest request, String path, IdempotencyKey once, ByteString body) {

@@ -11,12 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Keeps lock tokens above those of earlier epochs when a request for a lock has no time of day.
+ * Keeps lock tokens above those of earlier epochs when a lock request carries no timestamp.
  *
- * <p>Tokens are at least the time of day in the command, so that they do not go back when the group
- * is restored. A request with an {@code Idempotency-Key} cannot carry that time: its retry has to
- * be the same command. All locks share one counter, so this node first takes a lock of its own, for
- * a nanosecond and with the time of day, once in each epoch.
+ * <p>A token is never lower than the wall-clock timestamp in its command, so tokens keep growing after a restore. A request with an {@code Idempotency-Key} cannot carry a timestamp, because its retry must be the identical command. All locks share one token counter, so this node raises that counter once per epoch, by briefly acquiring a dummy lock with the current timestamp.
  */
 final class TokenFloor {
   private static final String NAME = "pekko-raft/token-floor";
@@ -33,7 +30,7 @@ final class TokenFloor {
     if (epoch != 0 && epoch == raisedInEpoch) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    // If another node holds it just now, that node has raised the floor.
+    // If another node holds the dummy lock, that node has already raised the floor.
     Command acquire = new Command.Acquire(NAME, NAME, 1, 1, 0, nowMicros());
     return group
         .propose(Layout.command(acquire), timeout)

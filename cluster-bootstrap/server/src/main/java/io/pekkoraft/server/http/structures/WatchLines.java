@@ -22,12 +22,11 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a watch: a line of JSON for each change, and a last line that says why it ends. Every
- * line has the cursor that continues after it.
+ * The response body of a watch: a line of JSON for each change, and a last line that says why the watch ended. Every line has a cursor from which the client can resume.
  */
 final class WatchLines {
-  /** So often a watcher to whom nothing happens is told so: proxies end silent connections. */
-  private static final Duration SILENCE = Duration.ofSeconds(15);
+  /** An idle watch sends a line at this interval, because proxies close silent connections. */
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   private record Position(LineCursor cursor, long sentNanos, boolean hasEnded) {}
 
@@ -43,7 +42,7 @@ final class WatchLines {
     this.time = time;
   }
 
-  /** Reads more when the client has taken what there was. */
+  /** Returns the lines after the cursor. Further changes are read only when the client has consumed the previous ones. */
   Source<ByteString, NotUsed> from(LineCursor cursor) {
     return Source.unfoldAsync(new Position(cursor, time.monotonicNanos(), false), this::next)
         .mapConcat(pieces -> pieces);
@@ -67,7 +66,7 @@ final class WatchLines {
     List<Change> changes = changes(from, batch.items());
     long now = time.monotonicNanos();
     if (changes.isEmpty()) {
-      return now - at.sentNanos() >= SILENCE.toNanos()
+      return now - at.sentNanos() >= KEEP_ALIVE_INTERVAL.toNanos()
           ? Pair.create(new Position(until, now, false), whole(line(revision(until), until)))
           : Pair.create(new Position(until, at.sentNanos(), false), List.of());
     }

@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Starts a watch of a map, unless this node is out of date or the start is no longer known. */
+/** Starts a watch of a map, unless this node is stale or the requested changes are no longer retained. */
 final class WatchRoute {
   private static final ContentType.WithFixedCharset JSON_LINES =
       ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Token and PEM files as people save them. */
+/** Tests reading token and PEM files in the forms that editors and tools produce. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class SecretFilesTest {
@@ -47,7 +47,7 @@ class SecretFilesTest {
   }
 
   @Test
-  void pem_files_are_read_as_editors_and_tools_leave_them() throws IOException {
+  void pem_files_may_have_byte_order_marks_any_line_endings_and_extra_text() throws IOException {
     List<Function<String, String>> forms =
         List.of(
             pem -> "\ufeff" + pem,
@@ -74,7 +74,7 @@ class SecretFilesTest {
   }
 
   @Test
-  void a_fault_names_its_one_file_and_does_not_quote_the_key() {
+  void an_error_names_only_the_faulty_file_and_does_not_quote_the_key() {
     String secret = key.lines().toList().get(1);
     Map<String, String> keys =
         Map.of(
