@@ -1,5 +1,5 @@
 <configuration>
-  <!-- For the runnable node only: an application that embeds the library has its own. -->
+  <!-- For the server only. An application that embeds the library configures its own logging. -->
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d{HH:mm:ss.SSS} %-5level %msg%n%ex{8}</pattern>
@@ -10,7 +10,7 @@
   </root>
   <!-- A member that is down is reported once by the protocol, not by each attempt to connect. -->
   <logger name="org.apache.pekko" level="${PEKKO_RAFT_PEKKO_LOG_LEVEL:-ERROR}"/>
-  <!-- From these RemotingLogger learns that members have each other's address wrong, or no trust. -->
+  <!-- RemotingLogger needs these warnings to detect wrong addresses and untrusted certificates. -->
   <logger name="org.apache.pekko.remote.artery.InboundHandshake" level="WARN"/>
   <logger name="org.apache.pekko.stream.Materializer" level="WARN"/>
   <!-- Reports a quarantine, after which two processes cannot hear each other until one restarts. -->
