@@ -197,11 +197,11 @@ final class ConfigurationLoader {
       throw OperatorException.configuration(
           path + " is " + bytes + " bytes, must be from 1 to " + KeyValueCommand.MAX_VALUE_BYTES);
     }
-    int most = protocol.maxCommandBytes() - KeyValueCommand.MAX_BYTES_BESIDE_VALUE;
+    int most = protocol.maxCommandBytes() - KeyValueCommand.MAX_OVERHEAD_BYTES;
     if (bytes == KeyValueCommand.MAX_VALUE_BYTES && most > 0) {
       return (int) Math.min(bytes, most);
     }
-    long command = bytes + KeyValueCommand.MAX_BYTES_BESIDE_VALUE;
+    long command = bytes + KeyValueCommand.MAX_OVERHEAD_BYTES;
     if (command > protocol.maxCommandBytes()) {
       throw OperatorException.configuration(
           path
@@ -218,7 +218,7 @@ final class ConfigurationLoader {
 
   private long keyTableBytes() {
     long bytes = config.getBytes(KeyRoom.SETTING);
-    long most = HeapShares.ofThisProcess().mostIdempotencyKeyBytes();
+    long most = HeapShares.ofThisProcess().maxIdempotencyKeyBytes();
     if (bytes > most) {
       throw OperatorException.configuration(
           "%s is %d bytes, and this heap has room for %d. Lower it, or raise -Xmx."

@@ -29,7 +29,7 @@ public record Survey(List<Node> nodes) {
                 (first, later) -> !first.answers() && later.answers() ? later : first));
     Survey all = new Survey(List.copyOf(byName.values()));
     return new Survey(
-        all.nodes.stream().filter(node -> node.named() || !all.isNoMember(node.id())).toList());
+        all.nodes.stream().filter(node -> node.named() || !all.isNonMember(node.id())).toList());
   }
 
   public Optional<Node> node(String id) {
@@ -127,14 +127,14 @@ public record Survey(List<Node> nodes) {
   }
 
   /** Returns whether the leader's member list lacks this id. A removed node may not know of its own removal. */
-  public boolean isNoMember(String id) {
+  public boolean isNonMember(String id) {
     List<String> members = status(leader()).map(NodeStatus::members).orElse(List.of());
     return !id.isEmpty() && !members.isEmpty() && !members.contains(id);
   }
 
   /** Returns the text to print for a node that did not report its status. */
   public String silence(Node node) {
-    return isNoMember(node.id())
+    return isNonMember(node.id())
         ? advised("does not answer, and is no member", List.of(node))
         : node.failure().detail();
   }

@@ -113,12 +113,12 @@ public final class ChildNode {
   }
 
   /** Describes the exit code or the fatal signal. Call this only after the process has exited. */
-  public String howItEnded() {
+  public String describeExit() {
     int code = process.exitValue();
     return code > 128 ? "was killed by signal " + (code - 128) : "ended with exit code " + code;
   }
 
-  /** Returns the node's error message, as a suffix for {@link #howItEnded}. Call this only after the process has exited. */
+  /** Returns the node's error message, as a suffix for {@link #describeExit}. Call this only after the process has exited. */
   String why() {
     joinReader(Duration.ofSeconds(1));
     String said = lastError.get();

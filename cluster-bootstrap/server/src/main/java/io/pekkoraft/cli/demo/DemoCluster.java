@@ -85,7 +85,7 @@ final class DemoCluster {
 
   /** Fails if a port or a data directory is in use. Must run before anything is written or deleted. */
   private void requireVacant(int nodes) throws IOException {
-    Occupied occupied = Occupied.any(options, nodes);
+    ResourcesInUse occupied = ResourcesInUse.any(options, nodes);
     if (!occupied.what().isEmpty()) {
       throw new IOException(
           "nothing was started or deleted, as somebody uses "
@@ -118,10 +118,10 @@ final class DemoCluster {
               && children.stream().anyMatch(ChildNode::isAlive);
       for (ChildNode child : children) {
         boolean hasEnded = !child.isAlive() && !ended.contains(child);
-        if (hasEnded && !mayBeOutsider && !statuses.isNoMember(child.id())) {
-          noteEnd(child, child.howItEnded());
+        if (hasEnded && !mayBeOutsider && !statuses.isNonMember(child.id())) {
+          noteEnd(child, child.describeExit());
           console.say("");
-          console.say(child.id() + " " + child.howItEnded() + child.why());
+          console.say(child.id() + " " + child.describeExit() + child.why());
           console.say("The others go on. To start it again: " + commands.runNode(child.id()));
           console.say("");
         }
@@ -131,10 +131,10 @@ final class DemoCluster {
       }
       boolean ours =
           children.stream()
-              .filter(child -> !ended.contains(child) && !statuses.isNoMember(child.id()))
+              .filter(child -> !ended.contains(child) && !statuses.isNonMember(child.id()))
               .allMatch(child -> pid(statuses, child.id()) == child.pid());
       if (ours && isAgreed(statuses, ended.stream().map(ChildNode::id).toList())) {
-        children.stream().filter(child -> statuses.isNoMember(child.id())).forEach(outsiders::add);
+        children.stream().filter(child -> statuses.isNonMember(child.id())).forEach(outsiders::add);
         return true;
       }
       boolean late = now - start > STARTUP_GRACE.toNanos();
@@ -168,7 +168,7 @@ final class DemoCluster {
     String leader = statuses.leader();
     return !leader.isEmpty()
         && statuses.named().stream()
-            .filter(node -> !statuses.isNoMember(node.id()) && !down.contains(node.id()))
+            .filter(node -> !statuses.isNonMember(node.id()) && !down.contains(node.id()))
             .allMatch(node -> node.says(status -> status.leader().equals(leader)));
   }
 
@@ -182,9 +182,9 @@ final class DemoCluster {
         }
         boolean removed = statuses.status(child.id()).map(NodeStatus::removed).orElse(false);
         if (!child.isAlive()) {
-          noteEnd(child, child.howItEnded());
+          noteEnd(child, child.describeExit());
           console.say("");
-          console.say(child.id() + " " + child.howItEnded() + ". " + whatNext(child, statuses));
+          console.say(child.id() + " " + child.describeExit() + ". " + whatNext(child, statuses));
         } else if (removed && outsiders.contains(child)) {
           noteEnd(child, "was removed from the group");
           child.stop();
@@ -214,11 +214,11 @@ final class DemoCluster {
         node.id(),
         pid(statuses, node.id()),
         node.client().url(),
-        statuses.isNoMember(node.id()) ? "no member" : role);
+        statuses.isNonMember(node.id()) ? "no member" : role);
   }
 
   private String whatNext(ChildNode child, Survey statuses) {
-    return statuses.isNoMember(child.id())
+    return statuses.isNonMember(child.id())
         ? "It is no member of the group"
         : "Start it again in another terminal: " + commands.runNode(child.id());
   }
@@ -296,7 +296,7 @@ final class DemoCluster {
   /** Returns a note about the nodes that the user started manually, which this program does not stop. */
   private String stillRunningNote() {
     try {
-      Occupied occupied = Occupied.data(options.data);
+      ResourcesInUse occupied = ResourcesInUse.data(options.data);
       return occupied.what().isEmpty()
           ? ""
           : " Nodes that bin/run-node has started still run, with their data in "

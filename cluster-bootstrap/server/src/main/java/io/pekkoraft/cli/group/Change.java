@@ -160,7 +160,7 @@ final class Change {
       List<String> first = left.keySet().stream().limit(ProcessGroups.AT_ONCE).toList();
       ProcessGroups.inEach(
               left,
-              (name, group) -> (first.contains(name) || !deadline.hasPassed()) && group.tryToEnd())
+              (name, group) -> (first.contains(name) || !deadline.hasPassed()) && group.attemptOnce())
           .forEach(
               (name, hasEnded) -> {
                 if (hasEnded) {
@@ -203,7 +203,7 @@ final class Change {
     }
 
     /** Makes one attempt, and returns whether the change is done or permanently refused. */
-    boolean tryToEnd() {
+    boolean attemptOnce() {
       survey = group.survey();
       if (survey.answering().isEmpty()) {
         failure = survey.briefNoAnswer().after(failure);

@@ -65,7 +65,7 @@ abstract class GroupCommand extends Subcommand {
       if (!groupName.isEmpty() || config != null) {
         throw new IllegalArgumentException("--group and --config go with --member HOST:PORT");
       }
-      return run(console, nodes.group(console, usualTimeout()));
+      return run(console, nodes.group(console, defaultTimeout()));
     }
     try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
       ProcessGroups groups = connection.groups(member, nodes.timeout(ARTERY_TIMEOUT));
@@ -88,7 +88,7 @@ abstract class GroupCommand extends Subcommand {
   }
 
   /** Returns the default time to wait for the other nodes after the first has answered over HTTP. */
-  Duration usualTimeout() {
+  Duration defaultTimeout() {
     return Duration.ofSeconds(1);
   }
 

@@ -66,13 +66,13 @@ public final class IncidentCommand extends GroupCommand {
     List<Path> records = new ArrayList<>();
     Map<String, RequestFailedException> failures = new TreeMap<>();
     survey.nodes().stream()
-        .filter(node -> !node.answers() && !survey.isNoMember(node.id()))
+        .filter(node -> !node.answers() && !survey.isNonMember(node.id()))
         .forEach(
             node ->
                 failures.put(
                     isOneNode() && node.id().isEmpty() ? "it" : node.name(), node.failure()));
     List<Node> members =
-        survey.answering().stream().filter(node -> !survey.isNoMember(node.id())).toList();
+        survey.answering().stream().filter(node -> !survey.isNonMember(node.id())).toList();
     for (AdminReply<String> answer : AdminReply.ofAll(members, Admin::record)) {
       if (answer.value().isPresent()) {
         Path file =

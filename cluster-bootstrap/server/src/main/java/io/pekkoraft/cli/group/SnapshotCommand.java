@@ -31,7 +31,7 @@ public final class SnapshotCommand extends GroupCommand {
 
   /** Waits for the full request timeout, so that a slow node is not skipped. */
   @Override
-  Duration usualTimeout() {
+  Duration defaultTimeout() {
     return NodeClient.TIMEOUT;
   }
 
@@ -75,6 +75,6 @@ public final class SnapshotCommand extends GroupCommand {
   }
 
   private static boolean keepsNoState(String id, Survey survey) {
-    return survey.isNoMember(id) || survey.status(id).filter(NodeStatus::witness).isPresent();
+    return survey.isNonMember(id) || survey.status(id).filter(NodeStatus::witness).isPresent();
   }
 }

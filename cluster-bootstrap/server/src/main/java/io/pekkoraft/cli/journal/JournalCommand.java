@@ -96,7 +96,7 @@ public final class JournalCommand extends Subcommand {
       description = "Show the size of each entity type. This reads the whole journal.")
   static final class Sizes extends JournalSubcommand {
     @Override
-    Duration usualWait() {
+    Duration defaultWait() {
       return Duration.ofHours(1);
     }
 
@@ -263,7 +263,7 @@ public final class JournalCommand extends Subcommand {
     @Mixin Confirmation confirmation = new Confirmation();
 
     @Override
-    Duration usualWait() {
+    Duration defaultWait() {
       return Duration.ofHours(1);
     }
 

@@ -43,7 +43,7 @@ abstract class JournalSubcommand extends Subcommand {
 
   abstract int runIn(JournalSession session) throws IOException;
 
-  Duration usualWait() {
+  Duration defaultWait() {
     return Duration.ofSeconds(30);
   }
 
@@ -53,7 +53,7 @@ abstract class JournalSubcommand extends Subcommand {
       throw new IllegalArgumentException(
           "it needs io.pekkoraft:pekko-raft-journal-plugin on the class path");
     }
-    Duration timeout = wait == null ? usualWait() : wait;
+    Duration timeout = wait == null ? defaultWait() : wait;
     try (ArteryConnection connection = ArteryConnection.open(member, config, timeout)) {
       return runIn(new JournalSession(connection, member, timeout, console));
     }

@@ -181,7 +181,7 @@ public final class LoadCommand extends Subcommand {
     List<String> bad = new ArrayList<>();
     for (Node node : targets(console, survey)) {
       String name = "  " + node.name();
-      if (survey.isNoMember(node.id())) {
+      if (survey.isNonMember(node.id())) {
         console.say(name + ": is no member of the group");
       } else if (node.says(NodeStatus::witness)) {
         console.say(name + ": is a witness, and keeps no data");

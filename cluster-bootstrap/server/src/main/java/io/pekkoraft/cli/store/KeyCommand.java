@@ -43,13 +43,13 @@ abstract class KeyCommand extends Subcommand {
     return keys(console, Duration.ofSeconds(10));
   }
 
-  Keys keys(Console console, Duration usualWait) throws IOException {
+  Keys keys(Console console, Duration defaultWait) throws IOException {
     if (map != null && (map.isEmpty() || map.contains("/"))) {
       throw new IllegalArgumentException(
           "the name of a map has at least one character, and no slash");
     }
     return new Keys(
-        new Store(nodes.group(console)), map == null ? "" : map, wait == null ? usualWait : wait);
+        new Store(nodes.group(console)), map == null ? "" : map, wait == null ? defaultWait : wait);
   }
 
   static String key(String key) {

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  * The keys of one map, or those under {@code /kv}.
  *
  * @param map empty for {@code /kv}
- * @param patience how long each request is retried
+ * @param retryTimeout how long each request is retried
  */
-record Keys(Store store, String map, Duration patience) {
+record Keys(Store store, String map, Duration retryTimeout) {
 
   private String all() {
     return map.isEmpty() ? "/kv" : "/map/" + NodeClient.encoded(map);
@@ -32,7 +32,7 @@ record Keys(Store store, String map, Duration patience) {
   }
 
   private Deadline deadline() {
-    return Deadline.in(patience);
+    return Deadline.in(retryTimeout);
   }
 
   /**

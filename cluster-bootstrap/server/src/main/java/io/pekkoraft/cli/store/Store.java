@@ -74,14 +74,14 @@ final class Store {
         if (!failed.isTemporary()) {
           throw failure;
         }
-        leaveNode();
+        forgetCurrentNode();
       }
     } while (deadline.pause());
     throw failure;
   }
 
   /** Makes the next request choose a node again. */
-  void leaveNode() {
+  void forgetCurrentNode() {
     current = null;
   }
 

@@ -56,7 +56,7 @@ public final class WatchCommand extends KeyCommand {
     }
     Keys all = keys(console, Duration.ofSeconds(60));
     // Older nodes give no cursors, and without one a change could be lost.
-    Keys keys = new Keys(all.store().upgradedOnly(), all.map(), all.patience());
+    Keys keys = new Keys(all.store().upgradedOnly(), all.map(), all.retryTimeout());
     if (existing) {
       cursor = keys.list(prefix, entry -> print(console, entry.json(), line(entry)));
     }
@@ -70,13 +70,13 @@ public final class WatchCommand extends KeyCommand {
       try (Download lines =
           keys.store()
               .call(
-                  Deadline.in(keys.patience()),
+                  Deadline.in(keys.retryTimeout()),
                   client -> client.send(client.request(target).timeout(READ_TIMEOUT)))) {
         cursor = cursor.isEmpty() ? lines.header("Raft-Cursor") : cursor;
         String interruption = follow(console, lines);
         if (remaining > 0) {
           console.say("the watch goes on from " + cursor + ", as its node " + interruption);
-          keys.store().leaveNode();
+          keys.store().forgetCurrentNode();
           Deadline.in(READ_TIMEOUT).pause();
         }
       }

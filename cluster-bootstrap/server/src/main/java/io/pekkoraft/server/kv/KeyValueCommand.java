@@ -28,7 +28,7 @@ public sealed interface KeyValueCommand {
   int MAX_VALUE_BYTES = 1 << 20;
 
   /** The maximum size of a single-key command, excluding its value. */
-  int MAX_BYTES_BESIDE_VALUE = Codec.HEADER_BYTES + MAX_KEY_BYTES;
+  int MAX_OVERHEAD_BYTES = Codec.HEADER_BYTES + MAX_KEY_BYTES;
 
   /** A change of one key. */
   sealed interface Write extends KeyValueCommand {

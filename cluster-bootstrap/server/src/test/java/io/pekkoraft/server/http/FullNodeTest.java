@@ -285,7 +285,7 @@ class FullNodeTest {
     await(() -> usage(Resource.BUFFERS).used() >= 5L * Bodies.COPIES * LARGE.length());
     assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("503");
 
-    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    nanos.addAndGet(MemoryBudget.SLOW_AFTER.toNanos());
     assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("204");
     assertThat(dropped.get()).isOne();
   }
@@ -300,7 +300,7 @@ class FullNodeTest {
                 .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole)));
     await(() -> !node.offered.isZero());
 
-    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    nanos.addAndGet(MemoryBudget.SLOW_AFTER.toNanos());
     assertThat(ask("PUT /kv/other", LARGE.repeat(3))).startsWith("503");
     assertThat(dropped.get()).isZero();
   }
@@ -421,7 +421,7 @@ class FullNodeTest {
                 .intValue();
     assertThat(answer("GET /kv-local", "", "").status().isSuccess()).isTrue();
     assertThat(newcomer.getAsInt()).isEqualTo(503);
-    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    nanos.addAndGet(MemoryBudget.SLOW_AFTER.toNanos());
     assertThat(newcomer.getAsInt()).isEqualTo(204);
     assertThat(dropped.get()).isOne();
     assertThat(newcomer.getAsInt()).isEqualTo(503);
@@ -526,7 +526,7 @@ class FullNodeTest {
       assertThat(ask("GET /kv/small", "")).isEqualTo("200 value");
 
       assertThat(dropped.get()).isZero();
-      nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+      nanos.addAndGet(MemoryBudget.SLOW_AFTER.toNanos());
       assertThat(answer("GET " + path, "", "").status().isSuccess()).isTrue();
       assertThat(dropped.get()).isPositive();
       nanos.addAndGet(Duration.ofMinutes(2).toNanos());

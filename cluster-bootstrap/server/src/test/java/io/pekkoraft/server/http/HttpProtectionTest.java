@@ -110,13 +110,13 @@ public class HttpProtectionTest {
     ReloadedValue<Integer> number =
         new ReloadedValue<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));
     file("number", "");
-    number.look();
+    number.reload();
     assertThat(number.get()).isEqualTo(1);
     Files.delete(file);
-    number.look();
+    number.reload();
     assertThat(number.get()).isEqualTo(1);
     file("number", "2");
-    number.look();
+    number.reload();
     assertThat(number.get()).isEqualTo(2);
   }
 

@@ -34,7 +34,7 @@ public record HeapShares(long heapBytes) {
   }
 
   /** Returns the highest configurable limit for idempotency keys, which keeps them from filling the store. */
-  public long mostIdempotencyKeyBytes() {
+  public long maxIdempotencyKeyBytes() {
     return Math.max(KeyRoom.LOWEST_LIMIT_BYTES, storeBytes() / 4 * 3);
   }
 

@@ -22,7 +22,7 @@ public final class MemoryBudget {
   public static final int FREE_BYTES = 32 << 10;
 
   /** A client is slow if it has not sent or received {@link #PROGRESS_BYTES} in this time. */
-  public static final Duration PATIENCE = Duration.ofSeconds(2);
+  public static final Duration SLOW_AFTER = Duration.ofSeconds(2);
 
   static final int PROGRESS_BYTES = 256 << 10;
 
@@ -64,7 +64,7 @@ public final class MemoryBudget {
 
   /** Drops one slow client that holds memory. Returns false if there is none. */
   public synchronized boolean dropSlowClient() {
-    Optional<Lease> slow = leases.stream().filter(lease -> lease.isSlowFor(PATIENCE)).findFirst();
+    Optional<Lease> slow = leases.stream().filter(lease -> lease.isSlowFor(SLOW_AFTER)).findFirst();
     slow.ifPresent(Lease::drop);
     return slow.isPresent();
   }
@@ -160,7 +160,7 @@ public final class MemoryBudget {
         return true;
       }
       for (Lease other : List.copyOf(leases)) {
-        if (!other.equals(this) && other.isSlowFor(PATIENCE)) {
+        if (!other.equals(this) && other.isSlowFor(SLOW_AFTER)) {
           other.drop();
           onDrop.run();
           if (fits(wanted)) {

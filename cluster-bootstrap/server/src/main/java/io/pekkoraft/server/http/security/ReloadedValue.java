@@ -40,13 +40,13 @@ public final class ReloadedValue<T> implements Supplier<T> {
   public synchronized T get() {
     if (System.nanoTime() - lookedNanos >= CHECK_INTERVAL_NANOS) {
       lookedNanos = System.nanoTime();
-      look();
+      reload();
     }
     return made;
   }
 
   /** Reads the files now. A fault is logged once, however long it lasts. */
-  public synchronized void look() {
+  public synchronized void reload() {
     try {
       List<SecretFile> now = files.stream().map(SecretFile::read).toList();
       if (!now.equals(madeFrom)) {

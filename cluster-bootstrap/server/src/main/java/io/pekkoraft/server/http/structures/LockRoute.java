@@ -6,7 +6,7 @@ import io.pekkoraft.layout.Limits;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.WaitingRequests;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.http.structures.StructureCalls.Said;
+import io.pekkoraft.server.http.structures.StructureCalls.CallResult;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Answer.Item;
@@ -114,9 +114,9 @@ final class LockRoute {
             calls
                 .ask(asked, state, ReadConsistency.linearizable())
                 .thenCompose(
-                    said -> {
-                      if (!(said instanceof Said.Answered answered)) {
-                        return StructureCalls.now(((Said.Refused) said).why());
+                    result -> {
+                      if (!(result instanceof CallResult.Answered answered)) {
+                        return StructureCalls.now(((CallResult.Refused) result).why());
                       }
                       return answered.answer().numbers().get(0) == token
                           ? release(asked, name, 0)
@@ -165,7 +165,7 @@ final class LockRoute {
     }
 
     private CompletionStage<HttpResponse> propose() {
-      return calls.ask(asked, acquire, left()).thenCompose(this::said);
+      return calls.ask(asked, acquire, left()).thenCompose(this::onResult);
     }
 
     /**
@@ -181,7 +181,7 @@ final class LockRoute {
           .propose(Layout.command(renew), left())
           .thenApply(
               outcome -> {
-                if (!(StructureCalls.said(outcome) instanceof Said.Answered renewed)) {
+                if (!(StructureCalls.resultOf(outcome) instanceof CallResult.Answered renewed)) {
                   return Problem.of(STILL_QUEUED);
                 }
                 boolean isSame = renewed.answer().numbers().get(0).equals(answer.numbers().get(0));
@@ -189,9 +189,9 @@ final class LockRoute {
               });
     }
 
-    private CompletionStage<HttpResponse> said(Said said) {
-      if (!(said instanceof Said.Answered answered)) {
-        return StructureCalls.now(((Said.Refused) said).why());
+    private CompletionStage<HttpResponse> onResult(CallResult result) {
+      if (!(result instanceof CallResult.Answered answered)) {
+        return StructureCalls.now(((CallResult.Refused) result).why());
       }
       if (answered.answer().status() != Status.QUEUED || acquire.waitNanos() == 0) {
         return decided(answered.answer());
@@ -218,8 +218,8 @@ final class LockRoute {
       calls
           .ask(asked, state, ReadConsistency.notBefore(notBefore))
           .thenAccept(
-              said -> {
-                if (!(said instanceof Said.Answered answered)) {
+              result -> {
+                if (!(result instanceof CallResult.Answered answered)) {
                   response.complete(Problem.of(STILL_QUEUED));
                 } else if (answered.answer().status() != Status.QUEUED) {
                   decided(answered.answer()).thenAccept(response::complete);

@@ -41,10 +41,10 @@ final class StructureCalls {
     this.executor = executor;
   }
 
-  sealed interface Said {
-    record Answered(Answer answer, long index) implements Said {}
+  sealed interface CallResult {
+    record Answered(Answer answer, long index) implements CallResult {}
 
-    record Refused(HttpResponse why) implements Said {}
+    record Refused(HttpResponse why) implements CallResult {}
   }
 
   CompletionStage<HttpResponse> read(
@@ -53,34 +53,34 @@ final class StructureCalls {
       ReadConsistency consistency,
       BiFunction<Answer, Long, HttpResponse> response) {
     return waiting.await(
-        () -> ask(asked, query, consistency).thenApply(said -> response(said, response)));
+        () -> ask(asked, query, consistency).thenApply(result -> response(result, response)));
   }
 
   CompletionStage<HttpResponse> update(
       StructureRequest asked, Command command, BiFunction<Answer, Long, HttpResponse> response) {
     return waiting.await(
-        () -> ask(asked, command, timeout).thenApply(said -> response(said, response)));
+        () -> ask(asked, command, timeout).thenApply(result -> response(result, response)));
   }
 
-  private static HttpResponse response(Said said, BiFunction<Answer, Long, HttpResponse> response) {
-    return said instanceof Said.Answered answered
+  private static HttpResponse response(CallResult result, BiFunction<Answer, Long, HttpResponse> response) {
+    return result instanceof CallResult.Answered answered
         ? response.apply(answered.answer(), answered.index())
-        : ((Said.Refused) said).why();
+        : ((CallResult.Refused) result).why();
   }
 
-  CompletionStage<Said> ask(StructureRequest asked, Query query, ReadConsistency consistency) {
+  CompletionStage<CallResult> ask(StructureRequest asked, Query query, ReadConsistency consistency) {
     return RequestMemory.of(asked.request())
         .read(asked.group(), Layout.query(query), consistency, timeout)
         .thenApplyAsync(
             outcome ->
                 outcome instanceof ReadOutcome.Answered answered
-                    ? said(answered.index(), answered.answer())
-                    : new Said.Refused(Problem.of(((ReadOutcome.Refused) outcome).why())),
+                    ? resultOf(answered.index(), answered.answer())
+                    : new CallResult.Refused(Problem.of(((ReadOutcome.Refused) outcome).why())),
             executor);
   }
 
   /** Proposes the command if there is room for it. A retry needs no room. */
-  CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
+  CompletionStage<CallResult> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
     if (WriteAdmission.onlyFrees(command)) {
       return propose(asked, command, bytes, within);
@@ -94,13 +94,13 @@ final class StructureCalls {
         command instanceof Command.Update update ? update.changes().size() : 1,
         within,
         left -> propose(asked, command, bytes, left),
-        StructureCalls::said);
+        StructureCalls::resultOf);
   }
 
   /**
    * Acquires or renews a lock. An owner must not lose its lock because other clients fill the store. So a request that would be refused or delayed is first tried as a renewal, which needs neither room nor a catch-up check.
    */
-  private CompletionStage<Said> acquire(
+  private CompletionStage<CallResult> acquire(
       StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {
     NodeLimits limits = RequestMemory.of(asked.request()).limits();
     boolean keyFits = WriteAdmission.admitsKey(limits, asked.once(), false);
@@ -115,19 +115,19 @@ final class StructureCalls {
     return asked
         .group()
         .propose(Layout.command(renew), within)
-        .thenApply(StructureCalls::said)
+        .thenApply(StructureCalls::resultOf)
         .thenCompose(
-            said -> {
-              if (!(said instanceof Said.Answered renewal)) {
-                return CompletableFuture.completedFuture(said);
+            result -> {
+              if (!(result instanceof CallResult.Answered renewal)) {
+                return CompletableFuture.completedFuture(result);
               }
               Answer.Status status = renewal.answer().status();
               Duration left = within.minusNanos(System.nanoTime() - startNanos);
               if (status == Answer.Status.HELD && !(keyFits && asked.once().isGiven())) {
-                return CompletableFuture.completedFuture(said);
+                return CompletableFuture.completedFuture(result);
               }
               if (left.isNegative() || left.isZero()) {
-                return CompletableFuture.completedFuture(said(new Outcome.TimedOut(within)));
+                return CompletableFuture.completedFuture(resultOf(new Outcome.TimedOut(within)));
               }
               return status == Answer.Status.FREE
                   ? addOwner(asked, acquire, bytes, left)
@@ -135,7 +135,7 @@ final class StructureCalls {
             });
   }
 
-  private CompletionStage<Said> addOwner(
+  private CompletionStage<CallResult> addOwner(
       StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {
     NodeLimits limits = RequestMemory.of(asked.request()).limits();
     return catchUp.whenRecent(
@@ -147,17 +147,17 @@ final class StructureCalls {
             WriteAdmission.admitsOwner(limits) || asked.once().isAnswered(limits.state(), 1)
                 ? propose(asked, acquire, bytes, left)
                 : CompletableFuture.completedFuture(
-                    new Said.Refused(limits.refusal(Usage.Resource.STORE))),
-        StructureCalls::said);
+                    new CallResult.Refused(limits.refusal(Usage.Resource.STORE))),
+        StructureCalls::resultOf);
   }
 
-  private static CompletionStage<Said> propose(
+  private static CompletionStage<CallResult> propose(
       StructureRequest asked, Command command, byte[] bytes, Duration within) {
     RequestMemory memory = RequestMemory.of(asked.request());
     if (!WriteAdmission.admitsKey(
         memory.limits(), asked.once(), WriteAdmission.onlyFrees(command))) {
       return CompletableFuture.completedFuture(
-          new Said.Refused(memory.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS)));
+          new CallResult.Refused(memory.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS)));
     }
     Supplier<CompletionStage<Outcome>> proposal =
         () -> asked.once().propose(asked.group(), 0, bytes, within);
@@ -165,28 +165,28 @@ final class StructureCalls {
         asked.once().isAnswered(memory.limits().state(), 1)
             ? proposal.get()
             : WriteAdmission.propose(memory, command, proposal);
-    return outcome.thenApply(StructureCalls::said);
+    return outcome.thenApply(StructureCalls::resultOf);
   }
 
-  static Said said(Outcome outcome) {
+  static CallResult resultOf(Outcome outcome) {
     return outcome instanceof Outcome.Committed committed
-        ? said(committed.index(), committed.result())
-        : new Said.Refused(Problem.of(outcome));
+        ? resultOf(committed.index(), committed.result())
+        : new CallResult.Refused(Problem.of(outcome));
   }
 
-  private static Said said(long index, byte[] bytes) {
+  private static CallResult resultOf(long index, byte[] bytes) {
     Answer answer = Layout.answer(bytes);
     return switch (answer.status()) {
-      case REFUSED -> new Said.Refused(Problem.of(new Outcome.Rejected(answer.reason())));
+      case REFUSED -> new CallResult.Refused(Problem.of(new Outcome.Rejected(answer.reason())));
       case NOT_MET ->
-          new Said.Refused(
+          new CallResult.Refused(
               Problem.notMet(
                   "nothing is changed; the revisions are "
                       + answer.items().stream()
                           .map(item -> item.key() + ": " + item.revision())
                           .distinct()
                           .toList()));
-      default -> new Said.Answered(answer, index);
+      default -> new CallResult.Answered(answer, index);
     };
   }
 

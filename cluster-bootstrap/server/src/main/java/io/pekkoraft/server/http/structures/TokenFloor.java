@@ -36,7 +36,7 @@ final class TokenFloor {
         .propose(Layout.command(acquire), timeout)
         .thenApply(
             outcome -> {
-              if (StructureCalls.said(outcome) instanceof StructureCalls.Said.Refused refused) {
+              if (StructureCalls.resultOf(outcome) instanceof StructureCalls.CallResult.Refused refused) {
                 return Optional.of(refused.why());
               }
               raisedInEpoch = epoch;

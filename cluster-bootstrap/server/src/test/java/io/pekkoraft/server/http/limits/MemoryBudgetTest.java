@@ -47,7 +47,7 @@ class MemoryBudgetTest {
     MemoryBudget.Lease quick = sending("quick", 2 * MIB);
     MemoryBudget.Lease trickling = sending("trickling", 3 * MIB);
     sending("stalled", 3 * MIB);
-    nanos += MemoryBudget.PATIENCE.toNanos();
+    nanos += MemoryBudget.SLOW_AFTER.toNanos();
     quick.transferred(MemoryBudget.PROGRESS_BYTES);
     trickling.transferred(1000);
     assertThat(budget.used()).isEqualTo(10 * MIB);

@@ -17,15 +17,15 @@ import java.util.stream.Collectors;
  * @param what descriptions of the directories and ports that are in use
  * @param nodes the nodes that use them and answered a status request
  */
-record Occupied(List<String> what, List<NodeStatus> nodes) {
+record ResourcesInUse(List<String> what, List<NodeStatus> nodes) {
 
   /** Finds the data directories that are in use. */
-  static Occupied data(Path data) throws IOException {
+  static ResourcesInUse data(Path data) throws IOException {
     List<Path> used = DataFiles.inUse(data);
     if (used.isEmpty()) {
-      return new Occupied(List.of(), List.of());
+      return new ResourcesInUse(List.of(), List.of());
     }
-    return new Occupied(
+    return new ResourcesInUse(
         used.stream().map(Path::toString).toList(),
         answering(listed(data)).stream()
             .filter(node -> used.contains(data.resolve(node.node())))
@@ -37,8 +37,8 @@ record Occupied(List<String> what, List<NodeStatus> nodes) {
    *
    * @param count the number of nodes in the cluster
    */
-  static Occupied any(RunClusterCommand options, int count) throws IOException {
-    Occupied data = data(options.data);
+  static ResourcesInUse any(RunClusterCommand options, int count) throws IOException {
+    ResourcesInUse data = data(options.data);
     List<String> what = new ArrayList<>(data.what());
     List<NodeClient> servers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -58,7 +58,7 @@ record Occupied(List<String> what, List<NodeStatus> nodes) {
         nodes.add(node);
       }
     }
-    return new Occupied(what, nodes);
+    return new ResourcesInUse(what, nodes);
   }
 
   /** Returns advice on how to stop the processes that use the directories or ports. */
