@@ -96,12 +96,12 @@ final class ConfigurationLoader {
               + MEMBERS
               + " = "
               + node.members().stream().map(ListedMember::id).toList()
-              + ". The runnable node is always a member, so correct the id. To add it as a new"
+              + ". The server is always a member, so correct the id. To add it as a new"
               + " voter, add it to that list and set pekko-raft.node.join = true.");
     }
     if (node.addresses().from() != From.CONFIGURATION) {
       throw OperatorException.configuration(
-          "pekko-raft.addresses.from: the runnable node finds the others by configuration only.");
+          "pekko-raft.addresses.from: the server finds the others by configuration only.");
     }
     String bindHost = config.getString(NODE + "bind-host");
     List<? extends Config> listed = config.getConfigList(MEMBERS);

@@ -225,7 +225,7 @@ final class RunningNode implements ServedNode {
           .toCompletableFuture()
           .get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException slow) {
-      LOG.warn("the node did not stop in order: {}", slow.toString());
+      LOG.warn("the node did not shut down cleanly: {}", slow.toString());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -84,7 +84,7 @@ public final class Server {
       throw OperatorException.configuration(
           "the configuration file cannot be opened under LC_ALL="
               + System.getenv("LC_ALL")
-              + ", which lacks letters of its name; set it to C.UTF-8, say.");
+              + ", which cannot encode its name; set LC_ALL=C.UTF-8.");
     }
   }
 

@@ -74,7 +74,7 @@ class StatusPageTest {
   @Test
   void the_page_of_one_member_shows_all_members() {
     Systems.await(
-        "both are seen", () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
+        "the page shows both members", () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
     assertThat(read(address + "?groups"))
         .contains("\"id\":\"a\"", "\"id\":\"b\"", "\"role\":\"LEADER\"", "\"lacks\":0");
     Config group =
@@ -86,7 +86,7 @@ class StatusPageTest {
     systems.kill("b");
     assertThat(read(address + "?groups")).doesNotContain("FOLLOWER\",\"term").contains("\"b\"");
     Systems.await(
-        "the verdict follows",
+        "the page reports the loss of the leader",
         () -> read(address + "?groups").contains("\"headline\":\"No leader: writes fail\""));
   }
 
@@ -115,7 +115,7 @@ class StatusPageTest {
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(systems.running("b"), why -> UsageReport.addTo(why, List.of(full)));
     Systems.await(
-        "both say the same",
+        "the tool and the page agree",
         () -> {
           var out = new ByteArrayOutputStream();
           RaftTool.run(out, "health", "--member", systems.running("a").address().toString());
@@ -132,7 +132,7 @@ class StatusPageTest {
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(b, why -> UsageReport.addTo(why, List.of(full)));
     Systems.await(
-        "a knows",
+        "the page of a shows that b is full",
         () -> read(address + "?groups").contains("\"headline\":\"Memory is full on b\""));
     assertThat(read(address + "?groups")).contains(full.explanation());
     Systems.await(

@@ -28,7 +28,7 @@ class PoisonedNodeTest {
   @TempDir Path temp;
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the node has got there").until(condition);
+    Waiting.await("the node reaches the expected state").until(condition);
   }
 
   private static Outcome propose(RaftGroup group, byte[] command) {

@@ -37,7 +37,7 @@ final class ToolSettings {
         remote.artery { canonical.port = 0, bind.port = "" }
         coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
       }
-      # Found over Artery in any case, and gone in a moment: nobody need remember this process.
+      # The tool is short-lived, and members can reach it over Artery, so it needs no lane.
       pekko-raft.lane.enabled = off
       """;
 
