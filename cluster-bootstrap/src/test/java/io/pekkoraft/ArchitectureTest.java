@@ -46,7 +46,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the structure of all production code against {@code ARCHITECTURE.md}. The test is in this module because it depends on all the others.
+ * Checks the structure of all production code against {@code ARCHITECTURE.md}. The test is in this
+ * module because it depends on all the others.
  */
 @ArchTag("slow")
 @AnalyzeClasses(
@@ -176,7 +177,10 @@ final class ArchitectureTest {
   private static final Set<String> WAITING =
       Set.of("join", "get", "delayedExecutor", "orTimeout", "completeOnTimeout");
 
-  /** Methods that use real time, randomness or threads, by declaring class. {@code TimeAndChance} and Pekko replace them. */
+  /**
+   * Methods that use real time, randomness or threads, by declaring class. {@code TimeAndChance}
+   * and Pekko replace them.
+   */
   private static final Map<String, Set<String>> NONDETERMINISTIC =
       Map.ofEntries(
           entry("java.lang.System", Set.of("nanoTime", "currentTimeMillis")),
@@ -391,7 +395,10 @@ final class ArchitectureTest {
                   "reads a clock, draws random numbers, starts a thread or blocks",
                   ArchitectureTest::isNondeterministic));
 
-  /** The iteration order of these collections differs between JVM runs, so a seed would not reproduce a run. */
+  /**
+   * The iteration order of these collections differs between JVM runs, so a seed would not
+   * reproduce a run.
+   */
   @ArchTest
   static final ArchRule simulated_code_has_no_collections_in_random_order =
       noClasses()
@@ -406,7 +413,9 @@ final class ArchitectureTest {
 
   private static boolean isNondeterministic(JavaAccess<?> access) {
     AccessTarget target = access.getTarget();
-    return NONDETERMINISTIC.getOrDefault(target.getOwner().getName(), Set.of()).contains(target.getName());
+    return NONDETERMINISTIC
+        .getOrDefault(target.getOwner().getName(), Set.of())
+        .contains(target.getName());
   }
 
   private static boolean isShuffle(JavaAccess<?> access) {
@@ -476,7 +485,10 @@ final class ArchitectureTest {
 
   // Safety.
 
-  /** A joint configuration needs two majorities, so code that counted the voters itself would be wrong. */
+  /**
+   * A joint configuration needs two majorities, so code that counted the voters itself would be
+   * wrong.
+   */
   @ArchTest
   static final ArchRule only_configuration_computes_majorities =
       noClasses()

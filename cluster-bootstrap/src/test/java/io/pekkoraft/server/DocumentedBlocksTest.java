@@ -60,7 +60,10 @@ class DocumentedBlocksTest {
     return LAYOUT.matcher(text).replaceAll("");
   }
 
-  /** Asserts that every match of the pattern in the documentation occurs in one of the given files, ignoring whitespace and comments. */
+  /**
+   * Asserts that every match of the pattern in the documentation occurs in one of the given files,
+   * ignoring whitespace and comments.
+   */
   private static void assertQuoted(String pattern, String... partsOfPaths) throws IOException {
     List<String> sources =
         Stream.of(partsOfPaths)

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Checks that the settings, variables, classes and commands in the documentation exist in this build. */
+/**
+ * Checks that the settings, variables, classes and commands in the documentation exist in this
+ * build.
+ */
 class DocumentedNamesTest {
   private static final CommandLine RAFT = new CommandLine(new RaftCommand());
   private static final Config PACKAGED = ConfigFactory.defaultReference();
@@ -42,7 +45,10 @@ class DocumentedNamesTest {
     return Page.all();
   }
 
-  /** Returns the HOCON blocks, except those of the carts example, which configure other libraries and have their own tests. */
+  /**
+   * Returns the HOCON blocks, except those of the carts example, which configure other libraries
+   * and have their own tests.
+   */
   static Stream<Arguments> configurations() throws IOException {
     return Page.all().stream()
         .map(
@@ -55,8 +61,7 @@ class DocumentedNamesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("configurations")
-  void each_configuration_has_known_keys_and_valid_values(
-      Page page, String configuration) {
+  void each_configuration_has_known_keys_and_valid_values(Page page, String configuration) {
     Config given = ConfigFactory.parseString(configuration).resolveWith(NODE);
     assertThat(given.entrySet())
         .extracting(Map.Entry::getKey)

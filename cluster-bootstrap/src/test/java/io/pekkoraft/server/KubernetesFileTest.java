@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the Kubernetes manifests match the settings that a node reads. {@code KubernetesIT} validates them against a Kubernetes server. */
+/**
+ * Checks that the Kubernetes manifests match the settings that a node reads. {@code KubernetesIT}
+ * validates them against a Kubernetes server.
+ */
 class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
   private static final Path CARTS = Path.of("examples/carts");

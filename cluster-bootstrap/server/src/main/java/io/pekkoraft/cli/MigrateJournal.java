@@ -176,7 +176,10 @@ public final class MigrateJournal implements Callable<Integer> {
     }
   }
 
-  /** Terminates the system with a timeout, because Pekko 1.x can hang if a TLS handshake of its remoting is in progress. */
+  /**
+   * Terminates the system with a timeout, because Pekko 1.x can hang if a TLS handshake of its
+   * remoting is in progress.
+   */
   private static void end(ActorSystem<?> system) {
     long limitMillis = CoordinatedShutdown.get(system).totalTimeout().toMillis();
     system.terminate();
@@ -185,7 +188,10 @@ public final class MigrateJournal implements Callable<Integer> {
         .join();
   }
 
-  /** Disables {@code exit-jvm}, so that Pekko cannot end the process with its own exit code, which is 0 by default. */
+  /**
+   * Disables {@code exit-jvm}, so that Pekko cannot end the process with its own exit code, which
+   * is 0 by default.
+   */
   private static Config withoutExit(Config config) {
     String shutdown = "pekko.coordinated-shutdown.";
     ConfigValue off = ConfigValueFactory.fromAnyRef(false);

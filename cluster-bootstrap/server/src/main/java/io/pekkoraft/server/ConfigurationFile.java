@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the configuration file, and rejects it unless it is UTF-8. Typesafe Config would substitute replacement characters, which could silently change the name of a directory.
+ * Reads the configuration file, and rejects it unless it is UTF-8. Typesafe Config would substitute
+ * replacement characters, which could silently change the name of a directory.
  */
 public final class ConfigurationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
@@ -68,7 +69,10 @@ public final class ConfigurationFile {
     }
   }
 
-  /** Returns whether the text around a syntax error may be secret. A file that does not look like a configuration counts as secret, because it may be a key file given by mistake. */
+  /**
+   * Returns whether the text around a syntax error may be secret. A file that does not look like a
+   * configuration counts as secret, because it may be a key file given by mistake.
+   */
   private static boolean mayHoldSecret(ConfigOrigin at) {
     try {
       String text = new String(Files.readAllBytes(Path.of(at.filename())), UTF_8);
@@ -97,7 +101,10 @@ public final class ConfigurationFile {
     }
   }
 
-  /** Collects the files that the values come from. Uses the origin's URL, because the file name of a merged value lists several files. */
+  /**
+   * Collects the files that the values come from. Uses the origin's URL, because the file name of a
+   * merged value lists several files.
+   */
   private static void collectFiles(ConfigValue value, Set<Path> files) {
     URL url = value.origin().url();
     if (url != null && "file".equals(url.getProtocol())) {

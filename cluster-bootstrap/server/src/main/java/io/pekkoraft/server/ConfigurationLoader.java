@@ -25,7 +25,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the server's configuration from these sources, in order of precedence: system properties, environment, file, packaged defaults. An invalid setting causes an {@link OperatorException} that names the key.
+ * Reads the server's configuration from these sources, in order of precedence: system properties,
+ * environment, file, packaged defaults. An invalid setting causes an {@link OperatorException} that
+ * names the key.
  */
 final class ConfigurationLoader {
   private static final String NODE = "pekko-raft.node.";

@@ -44,7 +44,10 @@ final class Environment {
           Map.entry("PEKKO_RAFT_HTTP_KEY", "http.tls.key"),
           Map.entry("PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES", "http.tls.client-authorities"));
 
-  /** Known variables that map to no single setting. Most are for the tools, which may share a server's environment. */
+  /**
+   * Known variables that map to no single setting. Most are for the tools, which may share a
+   * server's environment.
+   */
   private static final Set<String> OTHERS =
       Set.of(
           FILE,
@@ -101,7 +104,9 @@ final class Environment {
   }
 
   /**
-   * Returns a variable's value without surrounding quotes and whitespace, which the environment files of Docker and systemd may leave in place. A value that is the exact name of an existing file is returned unchanged.
+   * Returns a variable's value without surrounding quotes and whitespace, which the environment
+   * files of Docker and systemd may leave in place. A value that is the exact name of an existing
+   * file is returned unchanged.
    */
   static @Nullable String value(Map<String, String> variables, String name) {
     String given = variables.get(name);
@@ -120,9 +125,14 @@ final class Environment {
     return KEYS.containsKey(name) || OTHERS.contains(name);
   }
 
-  /** Rejects a likely misspelling. Ignoring it could, for example, make the node use the wrong data directory. */
+  /**
+   * Rejects a likely misspelling. Ignoring it could, for example, make the node use the wrong data
+   * directory.
+   */
   private static void requireKnown(String name) {
-    if (isKnown(name) || !name.startsWith("PEKKO_RAFT_") || KUBERNETES_VARIABLE.matcher(name).matches()) {
+    if (isKnown(name)
+        || !name.startsWith("PEKKO_RAFT_")
+        || KUBERNETES_VARIABLE.matcher(name).matches()) {
       return;
     }
     List<String> known = Stream.concat(KEYS.keySet().stream(), OTHERS.stream()).sorted().toList();
@@ -135,9 +145,7 @@ final class Environment {
     LOG.warn("the variable {} is ignored; known are {}", name, known);
   }
 
-  /**
-   * Parses a comma-separated list of {@code id@host:port[/http-port][/witness]}.
-   */
+  /** Parses a comma-separated list of {@code id@host:port[/http-port][/witness]}. */
   private static List<Map<String, Object>> members(String text) {
     List<Map<String, Object>> members = new ArrayList<>();
     for (String listed : text.split(",", -1)) {

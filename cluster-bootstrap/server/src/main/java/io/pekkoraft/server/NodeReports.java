@@ -13,7 +13,11 @@ import io.pekkoraft.server.kv.ServerState;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Adds the server's limits and data size to its reports. The limits are entries of {@code Explanation.queues}, so they reach other members, including those of 0.2.0, without a new message type. */
+/**
+ * Adds the server's limits and data size to its reports. The limits are entries of {@code
+ * Explanation.queues}, so they reach other members, including those of 0.2.0, without a new message
+ * type.
+ */
 final class NodeReports {
   private NodeReports() {}
 

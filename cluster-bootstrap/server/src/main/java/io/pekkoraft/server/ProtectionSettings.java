@@ -55,7 +55,8 @@ final class ProtectionSettings {
   }
 
   /**
-   * Rejects an empty variable or system property that would disable a protection configured elsewhere.
+   * Rejects an empty variable or system property that would disable a protection configured
+   * elsewhere.
    *
    * @param sources the environment and the file, not resolved
    */

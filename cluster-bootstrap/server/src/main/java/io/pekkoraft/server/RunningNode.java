@@ -82,7 +82,8 @@ final class RunningNode implements ServedNode {
   /**
    * Starts a node, and returns once it serves HTTP, even if the group has not formed yet.
    *
-   * @param onFailure called at most once, on any thread, if the node later becomes unable to take part in the group
+   * @param onFailure called at most once, on any thread, if the node later becomes unable to take
+   *     part in the group
    * @throws OperatorException if the node cannot start with this configuration
    */
   static RunningNode start(
@@ -123,7 +124,9 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Returns an observer that reports a fatal failure after the member has stopped applying commands. The member's own callback fires only once, and has by then been used for the non-fatal stop.
+   * Returns an observer that reports a fatal failure after the member has stopped applying
+   * commands. The member's own callback fires only once, and has by then been used for the
+   * non-fatal stop.
    */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(
@@ -216,7 +219,8 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Stops serving and terminates the actor system, which releases the data directory. Blocks until the shutdown is complete.
+   * Stops serving and terminates the actor system, which releases the data directory. Blocks until
+   * the shutdown is complete.
    */
   public void stop() {
     try {

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the server process. The exit code is 0 after a requested stop (SIGTERM, Ctrl-C), and 1 after an unexpected error. After an {@link OperatorException}, the process prints its message to standard error and exits with its code.
+ * Runs the server process. The exit code is 0 after a requested stop (SIGTERM, Ctrl-C), and 1 after
+ * an unexpected error. After an {@link OperatorException}, the process prints its message to
+ * standard error and exits with its code.
  */
 public final class Server {
   private static final String LOGGING = "logback.configurationFile";
@@ -110,7 +112,8 @@ public final class Server {
   }
 
   /**
-   * The shutdown hook. Halts the JVM explicitly, because a signal would otherwise give a non-zero exit code for a requested stop.
+   * The shutdown hook. Halts the JVM explicitly, because a signal would otherwise give a non-zero
+   * exit code for a requested stop.
    */
   private void stop(RunningNode node) {
     node.stop();

@@ -1,5 +1,6 @@
 /**
- * The server: a process that serves one group's keys and values over HTTP. Start at {@link io.pekkoraft.server.Server}. The group itself is run by {@link io.pekkoraft.cluster}.
+ * The server: a process that serves one group's keys and values over HTTP. Start at {@link
+ * io.pekkoraft.server.Server}. The group itself is run by {@link io.pekkoraft.cluster}.
  */
 @InternalApi
 @NullMarked

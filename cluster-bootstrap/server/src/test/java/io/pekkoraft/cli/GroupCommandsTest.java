@@ -11,7 +11,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the commands that inspect and change a group. They are given the address of the follower b. */
+/**
+ * Tests the commands that inspect and change a group. They are given the address of the follower b.
+ */
 @Tag("slow")
 class GroupCommandsTest {
   private final MockNodes nodes = new MockNodes("a", "b", "c");

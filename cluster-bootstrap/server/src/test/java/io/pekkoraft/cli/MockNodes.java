@@ -19,7 +19,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** Mock HTTP servers that behave like nodes of an older release, unless a test overrides their responses. */
+/**
+ * Mock HTTP servers that behave like nodes of an older release, unless a test overrides their
+ * responses.
+ */
 final class MockNodes implements AutoCloseable {
   /** Makes the mock close the connection without responding. */
   static final String HANG_UP = "hang up";

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Scripts read the JSON of {@code raft status} and {@code raft health}, so its format must not change. */
+/**
+ * Scripts read the JSON of {@code raft status} and {@code raft health}, so its format must not
+ * change.
+ */
 @Tag("slow")
 class ReleasedJsonTest {
   private final MockNodes nodes = new MockNodes("a", "b");

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scripts read the output of release 0.2.0, so these lines and exit codes must not
- * change. The file of the local cluster lists c and a, in that order, but not the member b.
+ * Scripts read the output of release 0.2.0, so these lines and exit codes must not change. The file
+ * of the local cluster lists c and a, in that order, but not the member b.
  */
 @Tag("slow")
 class ReleasedOutputTest {
@@ -45,7 +45,10 @@ class ReleasedOutputTest {
     nodes.close();
   }
 
-  /** Runs a command and returns its output lines. The long timeout keeps a busy machine from changing the result. */
+  /**
+   * Runs a command and returns its output lines. The long timeout keeps a busy machine from
+   * changing the result.
+   */
   private List<String> printed(int code, String line) {
     String words = line.replace("NODE", "--node " + b).replace("DATA", "--data " + data);
     return Run.raft((Object[]) (words + " --timeout 1m").split(" "))

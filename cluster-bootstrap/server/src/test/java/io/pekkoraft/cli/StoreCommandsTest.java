@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the key, watch and lock commands against failing nodes. The commands are given the address of one node. */
+/**
+ * Tests the key, watch and lock commands against failing nodes. The commands are given the address
+ * of one node.
+ */
 @Tag("slow")
 class StoreCommandsTest {
   private static final String UPGRADED = ",'version':'1.0'";

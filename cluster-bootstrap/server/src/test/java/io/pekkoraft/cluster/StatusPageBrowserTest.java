@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the status page in Chromium, which must be on the path. Leaves a screenshot of each
- * state in {@code target/status-page}.
+ * Tests the status page in Chromium, which must be on the path. Leaves a screenshot of each state
+ * in {@code target/status-page}.
  */
 @Tag("extended")
 @Tag("machine")

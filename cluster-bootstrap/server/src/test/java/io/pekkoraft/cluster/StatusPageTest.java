@@ -74,7 +74,8 @@ class StatusPageTest {
   @Test
   void the_page_of_one_member_shows_all_members() {
     Systems.await(
-        "the page shows both members", () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
+        "the page shows both members",
+        () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
     assertThat(read(address + "?groups"))
         .contains("\"id\":\"a\"", "\"id\":\"b\"", "\"role\":\"LEADER\"", "\"lacks\":0");
     Config group =

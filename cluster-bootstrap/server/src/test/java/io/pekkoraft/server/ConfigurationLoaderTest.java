@@ -60,8 +60,8 @@ class ConfigurationLoaderTest {
     "'request-timeout = 1s, keep-idempotency-keys = 1s', PT1S",
     "keep-idempotency-keys = 365d, P365D"
   })
-  void idempotency_keys_get_the_configured_lifetime_and_a_share_of_the_heap(String http, Duration keptFor)
-      throws IOException {
+  void idempotency_keys_get_the_configured_lifetime_and_a_share_of_the_heap(
+      String http, Duration keptFor) throws IOException {
     assertThat(load(GOOD + "pekko-raft.node.http { " + http + " }", Map.of()).keys())
         .isEqualTo(new KeySettings(HeapShares.ofThisProcess().idempotencyKeyBytes(), keptFor));
   }
@@ -118,7 +118,8 @@ class ConfigurationLoaderTest {
           pekko-raft.node {    | pekko-raft.election-timout = 1 s\\npekko-raft.node {   | unknown key pekko-raft.election-timout
           pekko-raft.node {    | pekko-raft.node {{             | configuration:
           """)
-  void an_invalid_setting_gives_one_message_that_names_the_setting(String good, String bad, String message) {
+  void an_invalid_setting_gives_one_message_that_names_the_setting(
+      String good, String bad, String message) {
     String text =
         GOOD.replaceFirst(Pattern.quote(good), Matcher.quoteReplacement(bad.replace("\\n", "\n")));
     assertThat(text).isNotEqualTo(GOOD);
@@ -142,7 +143,8 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_byte_order_mark_and_crlf_are_accepted_but_other_encodings_than_utf_8_are_rejected() throws IOException {
+  void a_byte_order_mark_and_crlf_are_accepted_but_other_encodings_than_utf_8_are_rejected()
+      throws IOException {
     String text = GOOD.replace("/var/lib/raft", "/var/lib/Größe").replace("\n", "\r\n");
     assertThat(load("\uFEFF" + text, Map.of()).dataDirectory())
         .isEqualTo(Path.of("/var/lib/Größe"));

@@ -25,7 +25,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A mix of concurrent HTTP clients. Some write normally, while others send oversized or deeply nested bodies, stall, or open too many connections. */
+/**
+ * A mix of concurrent HTTP clients. Some write normally, while others send oversized or deeply
+ * nested bodies, stall, or open too many connections.
+ */
 final class Crowd {
   private static final List<Integer> SIZES = List.of(10, 10_000, 200_000, 530_000, 1 << 20);
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -58,7 +61,8 @@ final class Crowd {
   }
 
   /**
-   * Runs all clients for the given time, and then until {@link #hasMetLimits}. Completing {@code stop} ends the run early.
+   * Runs all clients for the given time, and then until {@link #hasMetLimits}. Completing {@code
+   * stop} ends the run early.
    */
   void run(Duration time, CompletableFuture<?> stop)
       throws InterruptedException, ExecutionException {
@@ -130,7 +134,8 @@ final class Crowd {
   }
 
   /**
-   * Opens a connection and keeps it open. Depending on {@code number}, the client starts a watch, sends nothing, is idle after one request, or never finishes its headers.
+   * Opens a connection and keeps it open. Depending on {@code number}, the client starts a watch,
+   * sends nothing, is idle after one request, or never finishes its headers.
    */
   static void occupy(int port, int number, Collection<Socket> held) throws IOException {
     Socket socket = connect(port, 4096);

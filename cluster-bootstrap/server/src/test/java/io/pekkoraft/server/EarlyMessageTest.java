@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader may send to a restarting member before that member's actor exists. Later messages must still arrive. */
+/**
+ * A leader may send to a restarting member before that member's actor exists. Later messages must
+ * still arrive.
+ */
 @Tag("slow")
 class EarlyMessageTest {
   private static final Duration MANY_COMPRESSION_TABLES = Duration.ofSeconds(2);

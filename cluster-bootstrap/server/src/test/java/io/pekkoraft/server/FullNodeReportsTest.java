@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a real server with a low connection limit, and checks that every report names the exhausted resource. */
+/**
+ * Runs a real server with a low connection limit, and checks that every report names the exhausted
+ * resource.
+ */
 @Tag("slow")
 class FullNodeReportsTest {
   private static final int CONNECTIONS = 4;

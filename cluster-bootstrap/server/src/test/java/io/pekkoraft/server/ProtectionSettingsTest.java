@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A mistake in the security settings must stop the node from starting, and not leave it unprotected. */
+/**
+ * A mistake in the security settings must stop the node from starting, and not leave it
+ * unprotected.
+ */
 @Tag("slow")
 class ProtectionSettingsTest {
   private static final String NODE =

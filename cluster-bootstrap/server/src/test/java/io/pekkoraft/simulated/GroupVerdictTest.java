@@ -22,7 +22,10 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the verdict of {@code /health} and the status page matches whether writes really succeed. */
+/**
+ * Checks that the verdict of {@code /health} and the status page matches whether writes really
+ * succeed.
+ */
 @Tag("slow")
 class GroupVerdictTest {
   private static final String DISK = "pekko-raft.persistence.";

@@ -14,7 +14,10 @@ public final class RaftTool {
     RaftCommand.main(arguments);
   }
 
-  /** Runs a command and returns its exit code. Standard output and standard error both go to {@code out}. */
+  /**
+   * Runs a command and returns its exit code. Standard output and standard error both go to {@code
+   * out}.
+   */
   public static int run(OutputStream out, String... arguments) {
     return run(System.getenv(), out, arguments);
   }

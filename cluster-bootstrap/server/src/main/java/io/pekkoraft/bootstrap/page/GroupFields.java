@@ -57,7 +57,9 @@ final class GroupFields {
         .toList();
   }
 
-  /** Shortens the description of a poisoned command, which the page already shows below the verdict. */
+  /**
+   * Shortens the description of a poisoned command, which the page already shows below the verdict.
+   */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null
         ? event

@@ -19,7 +19,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the page's requests about the replicated journal. No other class of the page needs the journal's jar. */
+/**
+ * Serves the page's requests about the replicated journal. No other class of the page needs the
+ * journal's jar.
+ */
 final class JournalView {
   private static final int PAGE_ITEMS = 50;
   private static final Duration SIZES_TIMEOUT = Duration.ofHours(1);
@@ -64,7 +67,8 @@ final class JournalView {
   }
 
   /**
-   * Returns the fields that the page may show. Ids, exception messages and offsets of unknown types can contain personal data.
+   * Returns the fields that the page may show. Ids, exception messages and offsets of unknown types
+   * can contain personal data.
    */
   private Map<String, Object> shown(ProjectionStatus projection) {
     Map<String, Object> fields = new HashMap<>(projection.fields());

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A live web page that shows the status of all members of some groups. Any process that has a
- * member of those groups can serve it. The server serves it at {@code /}, and an application
- * adds it to its own routes:
+ * member of those groups can serve it. The server serves it at {@code /}, and an application adds
+ * it to its own routes:
  *
  * <pre>{@code
  * StatusPage page = new StatusPage(system, List.of("counter"));
@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The page shows the names and addresses of the members, but none of the groups' data unless you
- * call {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing
- * from other sites.
+ * call {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing from
+ * other sites.
  */
 @StableApi
 @DoNotInherit

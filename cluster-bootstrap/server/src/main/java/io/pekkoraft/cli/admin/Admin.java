@@ -10,14 +10,18 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Administers one member over HTTP or Artery. Every request blocks for a limited time, and throws {@link RequestFailedException} if it times out or is refused. Thread-safe.
+ * Administers one member over HTTP or Artery. Every request blocks for a limited time, and throws
+ * {@link RequestFailedException} if it times out or is refused. Thread-safe.
  */
 public interface Admin {
 
   /** Returns the address to which requests are sent. */
   String address();
 
-  /** Returns an {@code Admin} for another member, over the same transport; empty if its address is unknown. */
+  /**
+   * Returns an {@code Admin} for another member, over the same transport; empty if its address is
+   * unknown.
+   */
   Optional<Admin> at(NodeStatus.Peer peer);
 
   NodeStatus status();

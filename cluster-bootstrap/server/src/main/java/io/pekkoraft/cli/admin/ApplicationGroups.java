@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The groups that a membership change concerns, across all processes of an application. Placed journal partitions are left out, because only the placement changes their members.
+ * The groups that a membership change concerns, across all processes of an application. Placed
+ * journal partitions are left out, because only the placement changes their members.
  */
 public final class ApplicationGroups {
   private final ProcessGroups asked;
@@ -63,7 +64,10 @@ public final class ApplicationGroups {
     return placing.storageNodes();
   }
 
-  /** Returns the groups to add a member to: the placement group, and the groups of the process that the user named. */
+  /**
+   * Returns the groups to add a member to: the placement group, and the groups of the process that
+   * the user named.
+   */
   public Map<String, Group> toJoin() {
     Map<String, Group> groups = new LinkedHashMap<>(elsewhere);
     groups.keySet().retainAll(placing.placementGroup().stream().toList());
@@ -72,7 +76,8 @@ public final class ApplicationGroups {
   }
 
   /**
-   * Returns the groups to remove a member from. Groups of other processes come first, and are included if they contain the member or do not answer. The groups of {@link #toJoin} follow.
+   * Returns the groups to remove a member from. Groups of other processes come first, and are
+   * included if they contain the member or do not answer. The groups of {@link #toJoin} follow.
    */
   public Map<String, Group> toLeave(String id) {
     Map<String, Group> groups = unplaced(elsewhere);

@@ -60,7 +60,10 @@ final class ArteryAdmin implements Admin {
     this.members = new Members(remote, remote, timeout);
   }
 
-  /** Adapts the remote member to {@link Members}, which the HTTP routes also use, so that both transports behave alike. */
+  /**
+   * Adapts the remote member to {@link Members}, which the HTTP routes also use, so that both
+   * transports behave alike.
+   */
   private final class Remote implements Members.Group, MemberLocations {
     @Override
     public CompletionStage<RaftStatus> status() {
@@ -162,7 +165,10 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
   }
 
-  /** If the member is not found, the group must confirm that, because an earlier removal may still be uncommitted. */
+  /**
+   * If the member is not found, the group must confirm that, because an earlier removal may still
+   * be uncommitted.
+   */
   @Override
   public Membership remove(String id) {
     try {
@@ -213,7 +219,10 @@ final class ArteryAdmin implements Admin {
     return new JsonFields(reply.body());
   }
 
-  /** Waits for the result. A read that times out throws, whereas a change reports a timeout in its outcome. */
+  /**
+   * Waits for the result. A read that times out throws, whereas a change reports a timeout in its
+   * outcome.
+   */
   static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();

@@ -36,7 +36,8 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an application, through the Artery address of one of its processes. Runs a small actor system until it is closed.
+ * A connection to an application, through the Artery address of one of its processes. Runs a small
+ * actor system until it is closed.
  */
 public final class ArteryConnection implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -59,7 +60,6 @@ public final class ArteryConnection implements AutoCloseable {
     this.system = system;
     this.hostAndPort = hostAndPort;
   }
-
 
   /**
    * @param member {@code HOST:PORT} or {@code SYSTEM@HOST:PORT}
@@ -125,7 +125,6 @@ public final class ArteryConnection implements AutoCloseable {
     }
   }
 
-
   /**
    * Returns the groups that have a member in the process.
    *
@@ -184,7 +183,10 @@ public final class ArteryConnection implements AutoCloseable {
     RemoteAnswer answer =
         await(
             RemoteAdmin.of(system)
-                .ask(process, new RemoteQuestion.Init(groups, timeout), timeout.plus(TERMINATION_TIMEOUT))
+                .ask(
+                    process,
+                    new RemoteQuestion.Init(groups, timeout),
+                    timeout.plus(TERMINATION_TIMEOUT))
                 .exceptionallyCompose(
                     silent ->
                         CompletableFuture.failedFuture(
@@ -247,7 +249,10 @@ public final class ArteryConnection implements AutoCloseable {
     return new Located(process, (RemoteAnswer.Groups) found);
   }
 
-  /** Completes with the groups of the process, or with its real address if its actor system has another name. Fails if the process does not answer or does not run pekko-raft. */
+  /**
+   * Completes with the groups of the process, or with its real address if its actor system has
+   * another name. Fails if the process does not answer or does not run pekko-raft.
+   */
   private CompletableFuture<Object> first(String process) {
     RemoteAdmin questions = RemoteAdmin.of(system);
     CompletableFuture<Object> first = new CompletableFuture<>();

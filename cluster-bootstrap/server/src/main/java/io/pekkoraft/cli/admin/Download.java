@@ -21,7 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP response whose body is read as it arrives. A read throws {@link RequestFailedException} if the connection breaks or times out, so a frozen node cannot block the reader. The exception's type lets callers tell network failures from file errors.
+ * An HTTP response whose body is read as it arrives. A read throws {@link RequestFailedException}
+ * if the connection breaks or times out, so a frozen node cannot block the reader. The exception's
+ * type lets callers tell network failures from file errors.
  */
 public final class Download extends InputStream {
   private static final ByteBuffer END = ByteBuffer.allocate(0);

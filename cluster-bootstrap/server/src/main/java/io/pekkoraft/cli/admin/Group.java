@@ -16,7 +16,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 
 /**
- * The nodes that a command can contact: those that the user named, and the members discovered through them. Discovered nodes are remembered, so a long command can continue when the named nodes are gone.
+ * The nodes that a command can contact: those that the user named, and the members discovered
+ * through them. Discovered nodes are remembered, so a long command can continue when the named
+ * nodes are gone.
  */
 public final class Group {
   private final Duration grace;
@@ -38,7 +40,10 @@ public final class Group {
     return new Group(nodes, grace);
   }
 
-  /** Asks all nodes for their status in parallel. A frozen node delays the result by at most the grace period. */
+  /**
+   * Asks all nodes for their status in parallel. A frozen node delays the result by at most the
+   * grace period.
+   */
   public Survey survey() {
     return surveyUntil(node -> false);
   }
@@ -49,7 +54,8 @@ public final class Group {
   }
 
   /**
-   * Surveys the nodes. The grace period starts with the first answer, because a short fixed deadline could expire during the first TLS handshake on a busy machine.
+   * Surveys the nodes. The grace period starts with the first answer, because a short fixed
+   * deadline could expire during the first TLS handshake on a busy machine.
    *
    * @param firstAnswer how long to wait if no node answers at all
    */
@@ -109,7 +115,9 @@ public final class Group {
   }
 
   /**
-   * Treats a node as unreachable if it belongs to a different group than the nodes that the user named. This can happen when a group is reached through a tunnel and its members advertise loopback addresses.
+   * Treats a node as unreachable if it belongs to a different group than the nodes that the user
+   * named. This can happen when a group is reached through a tunnel and its members advertise
+   * loopback addresses.
    */
   private AdminReply<NodeStatus> unlessForeign(AdminReply<NodeStatus> answer) {
     String incarnation = answer.value().map(NodeStatus::groupIncarnation).orElse("");
@@ -130,7 +138,10 @@ public final class Group {
         Optional.of(RequestFailedException.refused(RequestFailedException.NO_ANSWER, detail)));
   }
 
-  /** Adds the members that a node reports. A node that has already answered keeps its address, because its advertised address may be unreachable from this machine. */
+  /**
+   * Adds the members that a node reports. A node that has already answered keeps its address,
+   * because its advertised address may be unreachable from this machine.
+   */
   private static void addPeers(Node node, Map<String, Node> byAddress) {
     for (NodeStatus.Peer peer : node.status().orElseThrow().peers()) {
       if (byAddress.values().stream()

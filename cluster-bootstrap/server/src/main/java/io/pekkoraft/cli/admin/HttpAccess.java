@@ -37,7 +37,10 @@ public final class HttpAccess {
   private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
   private static final String HTTPS = "https";
 
-  /** Has a dummy TLS context, because loading the JDK's trusted certificates would take longer than the rest of a short command. */
+  /**
+   * Has a dummy TLS context, because loading the JDK's trusted certificates would take longer than
+   * the rest of a short command.
+   */
   private static final HttpClient PLAIN =
       builder()
           .sslContext(new SSLContext(null, null, "none") {})
@@ -62,7 +65,9 @@ public final class HttpAccess {
         .connectTimeout(Duration.ofSeconds(5));
   }
 
-  /** Returns the file that an environment variable names, or null if the variable is unset or blank. */
+  /**
+   * Returns the file that an environment variable names, or null if the variable is unset or blank.
+   */
   public @Nullable Path file(String variable) {
     String file = variables.get(variable);
     return file == null || file.isBlank() ? null : Path.of(file.strip());
@@ -107,7 +112,9 @@ public final class HttpAccess {
     }
   }
 
-  /** Returns advice for the user about a failed request; empty if the node is merely down or slow. */
+  /**
+   * Returns advice for the user about a failed request; empty if the node is merely down or slow.
+   */
   String advice(URI uri, IOException failure) {
     List<Throwable> causes =
         Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();

@@ -86,7 +86,10 @@ public record HttpAdmin(NodeClient client) implements Admin {
     return Membership.of(get("/members"));
   }
 
-  /** Ignores the HTTP status, because a 503 response also contains a verdict. Older servers lack this route. */
+  /**
+   * Ignores the HTTP status, because a 503 response also contains a verdict. Older servers lack
+   * this route.
+   */
   @Override
   public Optional<Health> health() {
     JsonFields answer = client.exchange(client.request("/health").build()).json();
@@ -104,7 +107,9 @@ public record HttpAdmin(NodeClient client) implements Admin {
             "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
   }
 
-  /** Fills in only the fields that a verdict needs. The routes do not report the age of the state. */
+  /**
+   * Fills in only the fields that a verdict needs. The routes do not report the age of the state.
+   */
   @Override
   public Explanation report() {
     Membership members = members();

@@ -35,7 +35,8 @@ public final class JsonFields {
   }
 
   /**
-   * @throws RequestFailedException if the field is missing, which means that the sender is not a pekko-raft node
+   * @throws RequestFailedException if the field is missing, which means that the sender is not a
+   *     pekko-raft node
    */
   public JsonFields require(String name) {
     if (!has(name)) {

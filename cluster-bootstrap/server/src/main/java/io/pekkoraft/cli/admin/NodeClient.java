@@ -80,7 +80,9 @@ public final class NodeClient {
     return scheme + "://" + address;
   }
 
-  /** Returns a client for another node. It keeps the scheme, so HTTPS is never downgraded to HTTP. */
+  /**
+   * Returns a client for another node. It keeps the scheme, so HTTPS is never downgraded to HTTP.
+   */
   NodeClient at(String otherAddress) {
     return new NodeClient(scheme + "://" + otherAddress, access);
   }
@@ -143,7 +145,10 @@ public final class NodeClient {
         : RequestFailedException.refused("NoNode", detail);
   }
 
-  /** Writes a key. The future completes with the response, whatever its status, and fails if no response arrives. */
+  /**
+   * Writes a key. The future completes with the response, whatever its status, and fails if no
+   * response arrives.
+   */
   public CompletableFuture<HttpResponse<String>> put(String key, byte[] value) {
     return sendAsync(request("/kv/" + encoded(key)).PUT(BodyPublishers.ofByteArray(value)));
   }

@@ -25,7 +25,10 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** The groups that have a member in one process of an application. The tool iterates over them itself, because a process of 0.3.0 would not understand a request for all groups. */
+/**
+ * The groups that have a member in one process of an application. The tool iterates over them
+ * itself, because a process of 0.3.0 would not understand a request for all groups.
+ */
 public final class ProcessGroups {
   /** The number of groups that are contacted concurrently. Small enough for Artery's queues. */
   public static final int AT_ONCE = 20;
@@ -94,7 +97,10 @@ public final class ProcessGroups {
     return elsewhere;
   }
 
-  /** Returns the process's groups and all journal partitions, including those placed on other nodes, by name. */
+  /**
+   * Returns the process's groups and all journal partitions, including those placed on other nodes,
+   * by name.
+   */
   public Map<String, Group> all() {
     Map<String, Group> groups = new LinkedHashMap<>();
     placementGroup().map(this::placedBy).ifPresent(groups::putAll);
@@ -102,7 +108,10 @@ public final class ProcessGroups {
     return groups;
   }
 
-  /** Returns the groups that the journal's placement does not manage. The coordination group comes last. */
+  /**
+   * Returns the groups that the journal's placement does not manage. The coordination group comes
+   * last.
+   */
   Map<String, Group> unplaced() {
     String placement = placementGroup().orElse("");
     Map<String, Group> groups = new LinkedHashMap<>();
@@ -141,7 +150,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the processes of other installations, which may have taken over the address of a former member. Their groups have the same names as this process's groups, but different identities.
+   * Returns the processes of other installations, which may have taken over the address of a former
+   * member. Their groups have the same names as this process's groups, but different identities.
    */
   private Set<String> foreignIn(BackupSurvey survey) {
     Set<String> same = new HashSet<>();
@@ -181,7 +191,10 @@ public final class ProcessGroups {
     return AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess());
   }
 
-  /** Returns the groups that every member process should run. For a process of 0.3.0, returns all its groups. */
+  /**
+   * Returns the groups that every member process should run. For a process of 0.3.0, returns all
+   * its groups.
+   */
   public Set<String> meantForAll() {
     return inventory() instanceof RemoteAnswer.Inventory
             && ask(new RemoteQuestion.Founding(List.of(), Map.of()))
@@ -206,7 +219,10 @@ public final class ProcessGroups {
     }
   }
 
-  /** Finds the partitions by asking the storage nodes. A partition that no node reports is still included, and appears as unreachable. */
+  /**
+   * Finds the partitions by asking the storage nodes. A partition that no node reports is still
+   * included, and appears as unreachable.
+   */
   private Map<String, Group> placedBy(String placement) {
     Map<String, List<Node>> holders = holdersAmong(placement);
     holders.keySet().removeIf(name -> !placementGroupOf(name).equals(placement));
@@ -245,7 +261,9 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns whether the group is the journal's placement group, and not an application's group with the same suffix. A process of 0.3.0 has no inventory, so the partitions are then recognized by their names.
+   * Returns whether the group is the journal's placement group, and not an application's group with
+   * the same suffix. A process of 0.3.0 has no inventory, so the partitions are then recognized by
+   * their names.
    */
   private boolean placesJournal(String name) {
     return inventory() instanceof RemoteAnswer.Inventory known
@@ -253,7 +271,10 @@ public final class ProcessGroups {
         : !placedBy(name).isEmpty();
   }
 
-  /** Returns the cached inventory of the process. A process of 0.3.0 answers with its list of groups instead. */
+  /**
+   * Returns the cached inventory of the process. A process of 0.3.0 answers with its list of groups
+   * instead.
+   */
   private RemoteAnswer inventory() {
     if (inventory == null) {
       inventory = ask(new RemoteQuestion.Inventory());

@@ -19,7 +19,10 @@ public final class RequestFailedException extends RuntimeException {
   private final String done;
   private final String advice;
 
-  /** The arguments are the fields of a JSON error response. They are strings, because a newer node may send unknown values. */
+  /**
+   * The arguments are the fields of a JSON error response. They are strings, because a newer node
+   * may send unknown values.
+   */
   public RequestFailedException(String outcome, String done, String detail) {
     this(outcome, done, detail, detail);
   }
@@ -103,7 +106,10 @@ public final class RequestFailedException extends RuntimeException {
         : this;
   }
 
-  /** Adds the node's name to the message if the node did not answer. A refusal is returned unchanged. */
+  /**
+   * Adds the node's name to the message if the node did not answer. A refusal is returned
+   * unchanged.
+   */
   public RequestFailedException at(Node node) {
     return is(NO_ANSWER) ? withDetail(node.name() + " " + detail()) : this;
   }

@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the processes that have never answered, so that a command for many groups does not wait for the same dead process once per group. Thread-safe.
+ * Remembers the processes that have never answered, so that a command for many groups does not wait
+ * for the same dead process once per group. Thread-safe.
  */
 final class SilentProcesses {
   private final Duration grace;

@@ -21,10 +21,14 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Retires and reinstates the journal's storage nodes. This class only updates the placement table; the placement then moves the replicas. Usable until the {@link ArteryConnection} is closed.
+ * Retires and reinstates the journal's storage nodes. This class only updates the placement table;
+ * the placement then moves the replicas. Usable until the {@link ArteryConnection} is closed.
  */
 public final class StorageNodes {
-  /** The minimum timeout, which also applies near the deadline, so that a timeout does not hide the real cause of a failure. */
+  /**
+   * The minimum timeout, which also applies near the deadline, so that a timeout does not hide the
+   * real cause of a failure.
+   */
   private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
 
   private final TableClient client;
@@ -90,7 +94,10 @@ public final class StorageNodes {
         || table.partitions().keySet().stream().anyMatch(name -> table.hasOrGets(node, name));
   }
 
-  /** Returns the partitions that the node may store, including all whose leader has not reported yet. */
+  /**
+   * Returns the partitions that the node may store, including all whose leader has not reported
+   * yet.
+   */
   private static List<String> storedBy(NodeId node, PlacementTable table) {
     Set<String> reported = table.partitions().keySet();
     return Stream.concat(

@@ -52,7 +52,9 @@ public record Survey(List<Node> nodes) {
     return nodes.stream().flatMap(node -> node.status().stream()).toList();
   }
 
-  /** Returns the id of the node that claims leadership in the highest term; empty if there is none. */
+  /**
+   * Returns the id of the node that claims leadership in the highest term; empty if there is none.
+   */
   public String leader() {
     return statuses().stream()
         .filter(NodeStatus::leads)
@@ -79,7 +81,10 @@ public record Survey(List<Node> nodes) {
         .orElse("");
   }
 
-  /** Returns the membership that the leader reports, falling back to the first other member that answers. */
+  /**
+   * Returns the membership that the leader reports, falling back to the first other member that
+   * answers.
+   */
   public Optional<Membership> members() {
     for (Node node : leaderFirst()) {
       List<Membership> answer = AdminReply.values(AdminReply.ofAll(List.of(node), Admin::members));
@@ -90,7 +95,10 @@ public record Survey(List<Node> nodes) {
     return Optional.empty();
   }
 
-  /** Returns a member's verdict, preferably the leader's. If the member provides none, the verdict is computed here by the same rules. */
+  /**
+   * Returns a member's verdict, preferably the leader's. If the member provides none, the verdict
+   * is computed here by the same rules.
+   */
   public Health health() {
     if (answering().isEmpty()) {
       return new Health(
@@ -126,7 +134,10 @@ public record Survey(List<Node> nodes) {
         AdminReply.later(node, Admin::report).thenApply(reply -> reply.value().orElseThrow());
   }
 
-  /** Returns whether the leader's member list lacks this id. A removed node may not know of its own removal. */
+  /**
+   * Returns whether the leader's member list lacks this id. A removed node may not know of its own
+   * removal.
+   */
   public boolean isNonMember(String id) {
     List<String> members = status(leader()).map(NodeStatus::members).orElse(List.of());
     return !id.isEmpty() && !members.isEmpty() && !members.contains(id);
@@ -147,7 +158,9 @@ public record Survey(List<Node> nodes) {
         .reduce(words, (said, advice) -> said + "; " + advice);
   }
 
-  /** Returns {@link #noAnswer} with the message of earlier releases, which does not list the nodes. */
+  /**
+   * Returns {@link #noAnswer} with the message of earlier releases, which does not list the nodes.
+   */
   public RequestFailedException briefNoAnswer() {
     boolean isOneAddress = nodes.size() == 1 && nodes.get(0).id().isEmpty();
     return noAnswer()

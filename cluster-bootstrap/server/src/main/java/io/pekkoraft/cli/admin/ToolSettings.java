@@ -12,7 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of the tool's own actor system. Only transport settings are taken from the application's configuration, so the tool never starts a node, whatever is on its class path.
+ * The configuration of the tool's own actor system. Only transport settings are taken from the
+ * application's configuration, so the tool never starts a node, whatever is on its class path.
  */
 final class ToolSettings {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
@@ -20,7 +21,10 @@ final class ToolSettings {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
 
-  /** Settings that override all other sources, including system properties and any {@code reference.conf}. */
+  /**
+   * Settings that override all other sources, including system properties and any {@code
+   * reference.conf}.
+   */
   private static final String FIXED =
       """
       pekko {

@@ -1,6 +1,7 @@
 /**
- * Access to a running group for the commands: {@link io.pekkoraft.cli.admin.Admin} with its bindings to
- * HTTP and Artery, and {@link io.pekkoraft.cli.admin.Group}, which asks all members at once.
+ * Access to a running group for the commands: {@link io.pekkoraft.cli.admin.Admin} with its
+ * bindings to HTTP and Artery, and {@link io.pekkoraft.cli.admin.Group}, which asks all members at
+ * once.
  */
 @InternalApi
 @NullMarked

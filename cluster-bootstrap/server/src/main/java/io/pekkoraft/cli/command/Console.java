@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 
 /** The standard streams and environment variables of a command. Thread-safe. */
 public final class Console {
-  /** Set by the launch scripts, because {@code System.console()} detects a terminal only on some Java versions. */
+  /**
+   * Set by the launch scripts, because {@code System.console()} detects a terminal only on some
+   * Java versions.
+   */
   private final boolean terminal = Boolean.getBoolean("terminal");
 
   private final Map<String, String> variables;
@@ -72,7 +75,10 @@ public final class Console {
     return terminal;
   }
 
-  /** Prints a result: the value as JSON with {@code --json}, and the lines otherwise. The value may consist of records, maps and lists. */
+  /**
+   * Prints a result: the value as JSON with {@code --json}, and the lines otherwise. The value may
+   * consist of records, maps and lists.
+   */
   public synchronized void result(Object value, List<String> lines) {
     clearProgress();
     (json ? List.of(Json.render(value)) : lines).forEach(out::println);
@@ -82,7 +88,10 @@ public final class Console {
     result(value, List.of(line));
   }
 
-  /** Prints a message for the user. It goes to standard error if standard output carries JSON or data. */
+  /**
+   * Prints a message for the user. It goes to standard error if standard output carries JSON or
+   * data.
+   */
   public synchronized void say(String line) {
     clearProgress();
     (json || printsData ? err : out).println(line);

@@ -125,7 +125,10 @@ public final class Launcher {
     return line;
   }
 
-  /** Moves subcommand names to the front, so that users can put options first: {@code raft --node HOST:PORT status}. */
+  /**
+   * Moves subcommand names to the front, so that users can put options first: {@code raft --node
+   * HOST:PORT status}.
+   */
   private static String[] commandFirst(CommandLine line, String[] arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     CommandLine command = line;

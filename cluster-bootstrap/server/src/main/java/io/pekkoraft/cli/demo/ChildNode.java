@@ -84,7 +84,10 @@ public final class ChildNode {
     return new ChildNode(id, process, reader, lastError);
   }
 
-  /** Returns the option for this process's garbage collector. The child must use the same one, because a JVM refuses to start if two are selected. */
+  /**
+   * Returns the option for this process's garbage collector. The child must use the same one,
+   * because a JVM refuses to start if two are selected.
+   */
   private static String collector() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.matches("-XX:[+-]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC"))
@@ -118,7 +121,10 @@ public final class ChildNode {
     return code > 128 ? "was killed by signal " + (code - 128) : "ended with exit code " + code;
   }
 
-  /** Returns the node's error message, as a suffix for {@link #describeExit}. Call this only after the process has exited. */
+  /**
+   * Returns the node's error message, as a suffix for {@link #describeExit}. Call this only after
+   * the process has exited.
+   */
   String why() {
     joinReader(Duration.ofSeconds(1));
     String said = lastError.get();
@@ -145,7 +151,8 @@ public final class ChildNode {
   }
 
   /**
-   * Waits until the process has exited and its output has been read, and returns the exit code. Kills the process after the timeout.
+   * Waits until the process has exited and its output has been read, and returns the exit code.
+   * Kills the process after the timeout.
    */
   public int awaitEnd(Duration timeout) throws InterruptedException {
     if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -70,13 +70,17 @@ public final class ClusterFile {
     return List.copyOf(ids);
   }
 
-  /** Returns the file's entries, or none if no node has data, because a new group would wait for every listed node before it forms. */
+  /**
+   * Returns the file's entries, or none if no node has data, because a new group would wait for
+   * every listed node before it forms.
+   */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }
 
   /**
-   * Writes the file. If any node has data, the nodes that have joined and the witness flags are preserved.
+   * Writes the file. If any node has data, the nodes that have joined and the witness flags are
+   * preserved.
    *
    * @param basePort the first node's remoting port; the other nodes use the following ports
    * @param baseHttpPort the first node's HTTP port; the other nodes use the following ports
@@ -93,7 +97,8 @@ public final class ClusterFile {
   }
 
   /**
-   * Adds a node with the next ports. A node that is already listed keeps its ports. A file lock serializes additions by different processes.
+   * Adds a node with the next ports. A node that is already listed keeps its ports. A file lock
+   * serializes additions by different processes.
    */
   static void add(Path file, String id, boolean witness) throws IOException {
     List<Entry> unusedYet = entries(file); // validates the file before a lock file is created
@@ -128,7 +133,7 @@ public final class ClusterFile {
         old.find()
             ? old.replaceAll(Matcher.quoteReplacement(list))
             : text + "\npekko-raft.node {\n" + list + "}\n"; // overrides any earlier list
-            Path fresh = file.resolveSibling(NAME + ".new"); // readers must not see a partial file
+    Path fresh = file.resolveSibling(NAME + ".new"); // readers must not see a partial file
     Files.writeString(fresh, changed);
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
@@ -163,7 +168,10 @@ public final class ClusterFile {
     return read(file, new HttpAccess(System.getenv()));
   }
 
-  /** Returns a client for each node, which uses HTTPS if the file or the environment configures a server certificate. */
+  /**
+   * Returns a client for each node, which uses HTTPS if the file or the environment configures a
+   * server certificate.
+   */
   public static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
     List<Entry> entries = entries(file);
     boolean secure = access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(file);

@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds and wipes the nodes' data directories: the subdirectories of the cluster's directory that contain an IDENTITY file. */
+/**
+ * Finds and wipes the nodes' data directories: the subdirectories of the cluster's directory that
+ * contain an IDENTITY file.
+ */
 final class DataFiles {
   private DataFiles() {}
 

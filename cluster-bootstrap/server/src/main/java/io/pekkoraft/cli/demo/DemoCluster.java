@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Runs a group on this machine and reports its leader. Each node is a process with its own data directory. Dead nodes are not restarted, so that the user can watch how the group reacts.
+ * Runs a group on this machine and reports its leader. Each node is a process with its own data
+ * directory. Dead nodes are not restarted, so that the user can watch how the group reacts.
  */
 final class DemoCluster {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
@@ -83,7 +84,9 @@ final class DemoCluster {
     return watch(file);
   }
 
-  /** Fails if a port or a data directory is in use. Must run before anything is written or deleted. */
+  /**
+   * Fails if a port or a data directory is in use. Must run before anything is written or deleted.
+   */
   private void requireVacant(int nodes) throws IOException {
     ResourcesInUse occupied = ResourcesInUse.any(options, nodes);
     if (!occupied.what().isEmpty()) {
@@ -100,7 +103,9 @@ final class DemoCluster {
   }
 
   /**
-   * Returns true once all running members agree on a leader, and false if all nodes have exited. The report of an exit is delayed until a leader can tell whether the node is a member, because a removed node that has lost its data is expected to exit.
+   * Returns true once all running members agree on a leader, and false if all nodes have exited.
+   * The report of an exit is delayed until a leader can tell whether the node is a member, because
+   * a removed node that has lost its data is expected to exit.
    */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
@@ -293,7 +298,10 @@ final class DemoCluster {
     return stopping.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Returns a note about the nodes that the user started manually, which this program does not stop. */
+  /**
+   * Returns a note about the nodes that the user started manually, which this program does not
+   * stop.
+   */
   private String stillRunningNote() {
     try {
       ResourcesInUse occupied = ResourcesInUse.data(options.data);
@@ -308,9 +316,7 @@ final class DemoCluster {
     }
   }
 
-  /**
-   * The shutdown hook. Stops only the nodes that this program started.
-   */
+  /** The shutdown hook. Stops only the nodes that this program started. */
   private void stop() {
     stopping.countDown();
     List<ChildNode> started;

@@ -15,7 +15,9 @@ import java.util.Map;
 final class BackupCheck {
   private BackupCheck() {}
 
-  /** Returns the exit code. The check also fails if a restore would have to skip the newest backup. */
+  /**
+   * Returns the exit code. The check also fails if a restore would have to skip the newest backup.
+   */
   static int run(Console console, Path path) {
     List<String> passedOver = new ArrayList<>();
     List<String> lines;

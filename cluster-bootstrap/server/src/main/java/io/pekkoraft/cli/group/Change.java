@@ -29,9 +29,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members or the leader of one or more groups, and retries until the change succeeds, is refused or times out.
+ * Changes the members or the leader of one or more groups, and retries until the change succeeds,
+ * is refused or times out.
  *
- * <p>The requests carry no idempotency key. They name the desired state, so they are safe to repeat, and looking up a key would need a working state machine, which a leader that is being replaced may lack.
+ * <p>The requests carry no idempotency key. They name the desired state, so they are safe to
+ * repeat, and looking up a key would need a working state machine, which a leader that is being
+ * replaced may lack.
  */
 final class Change {
   /** The placeholder name for the group of a single-group command. The output omits it. */
@@ -144,8 +147,8 @@ final class Change {
   }
 
   /**
-   * Retries the attempt in all groups. Each round makes one attempt in every unfinished group, so a group without a leader does not
-   * keep the others waiting until the deadline.
+   * Retries the attempt in all groups. Each round makes one attempt in every unfinished group, so a
+   * group without a leader does not keep the others waiting until the deadline.
    *
    * @param newcomer the member whose progress is shown; empty for none
    * @param whenDone gets the result of each group, and returns the exit code
@@ -160,7 +163,8 @@ final class Change {
       List<String> first = left.keySet().stream().limit(ProcessGroups.AT_ONCE).toList();
       ProcessGroups.inEach(
               left,
-              (name, group) -> (first.contains(name) || !deadline.hasPassed()) && group.attemptOnce())
+              (name, group) ->
+                  (first.contains(name) || !deadline.hasPassed()) && group.attemptOnce())
           .forEach(
               (name, hasEnded) -> {
                 if (hasEnded) {
@@ -272,7 +276,10 @@ final class Change {
     return results;
   }
 
-  /** Prints the result. The list of groups comes first, because scripts expect the result in the last line. */
+  /**
+   * Prints the result. The list of groups comes first, because scripts expect the result in the
+   * last line.
+   */
   private int report(Collection<String> changed, Map<String, Object> json, String line) {
     if (isUnnamed()) {
       console.result(json, line);

@@ -81,13 +81,16 @@ abstract class GroupCommand extends Subcommand {
   }
 
   /**
-   * Runs if the process has several groups, and the user has named none of them. The default uses the first group, so every command that works with {@code --member} must override it.
+   * Runs if the process has several groups, and the user has named none of them. The default uses
+   * the first group, so every command that works with {@code --member} must override it.
    */
   int runWithSeveral(Console console, ProcessGroups groups) throws IOException {
     return run(console, groups.one(""));
   }
 
-  /** Returns the default time to wait for the other nodes after the first has answered over HTTP. */
+  /**
+   * Returns the default time to wait for the other nodes after the first has answered over HTTP.
+   */
   Duration defaultTimeout() {
     return Duration.ofSeconds(1);
   }
@@ -102,7 +105,10 @@ abstract class GroupCommand extends Subcommand {
     return member.isEmpty() && nodes.isOneNode();
   }
 
-  /** Returns whether the nodes were given as a list or through the environment, which release 0.2.0 did not support. */
+  /**
+   * Returns whether the nodes were given as a list or through the environment, which release 0.2.0
+   * did not support.
+   */
   boolean isAddressList(Console console) {
     return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
   }

@@ -43,7 +43,10 @@ public final class HealthCommand extends GroupCommand {
         console, ProcessGroups.inEach(process.all(), (name, group) -> group.survey().health()));
   }
 
-  /** Prints the health of several groups. The first line and the JSON have the same format as for a single group, and use the worst group's headline. */
+  /**
+   * Prints the health of several groups. The first line and the JSON have the same format as for a
+   * single group, and use the worst group's headline.
+   */
   static int report(Console console, Map<String, Health> groups) {
     List<Map.Entry<String, Health>> worstFirst = new ArrayList<>(groups.entrySet());
     worstFirst.sort(

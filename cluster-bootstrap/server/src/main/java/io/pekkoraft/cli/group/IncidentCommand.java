@@ -37,7 +37,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  raft incident", "  raft incident a.record b.record c.record"})
 public final class IncidentCommand extends GroupCommand {
-  /** The name of the test kit's drawing tool. It is looked up at run time, because production code must not depend on the test kit. */
+  /**
+   * The name of the test kit's drawing tool. It is looked up at run time, because production code
+   * must not depend on the test kit.
+   */
   private static final String DRAWING_TOOL = "pekko-raft-incident";
 
   private static final String DOWN =

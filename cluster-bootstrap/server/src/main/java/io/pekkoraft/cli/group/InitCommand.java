@@ -92,7 +92,10 @@ public final class InitCommand extends Subcommand {
     }
   }
 
-  /** Asks which groups can be formed. Retries, because a node that has just started may miss the request, or may not have started its groups yet. */
+  /**
+   * Asks which groups can be formed. Retries, because a node that has just started may miss the
+   * request, or may not have started its groups yet.
+   */
   private RemoteAnswer.Init plan(Console console, ArteryConnection connection) {
     Deadline deadline = Deadline.in(Collections.min(List.of(wait, LONGEST_WAIT)));
     AtomicReference<String> progress = new AtomicReference<>("asking the nodes");

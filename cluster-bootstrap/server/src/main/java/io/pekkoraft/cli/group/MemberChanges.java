@@ -37,7 +37,9 @@ public final class MemberChanges {
     return found;
   }
 
-  /** Hides the group's name from the output if the process and the change both have only one group. */
+  /**
+   * Hides the group's name from the output if the process and the change both have only one group.
+   */
   private static Map<String, Group> forOutput(Map<String, Group> groups, ProcessGroups process) {
     return groups.size() > 1 || process.areSeveral()
         ? groups
@@ -60,7 +62,10 @@ public final class MemberChanges {
     return forOutput(application.toLeave(id), application.asked());
   }
 
-  /** Rejects {@code --learner} if the journal is placed, because the placement promotes every node whose own settings allow it to vote. */
+  /**
+   * Rejects {@code --learner} if the journal is placed, because the placement promotes every node
+   * whose own settings allow it to vote.
+   */
   private static void requireCanLearn(String id, ApplicationGroups application) {
     if (application.hasPlacement()) {
       throw RequestFailedException.refused(
@@ -141,7 +146,10 @@ public final class MemberChanges {
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    /** Returns the awaited groups and those that the node has joined. If there are none, returns all groups. */
+    /**
+     * Returns the awaited groups and those that the node has joined. If there are none, returns all
+     * groups.
+     */
     private Map<String, Group> concerned(ApplicationGroups application, Set<String> awaited) {
       Map<String, Group> groups = application.toJoin();
       Map<String, Group> others = new LinkedHashMap<>(groups);

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raft status}. Without {@code --check}, it exits with 0 even if the group has no majority, because existing scripts rely on that. */
+/**
+ * {@code raft status}. Without {@code --check}, it exits with 0 even if the group has no majority,
+ * because existing scripts rely on that.
+ */
 @Command(
     name = "status",
     description = {

@@ -22,7 +22,10 @@ final class JournalLines {
 
   private JournalLines() {}
 
-  /** Escapes characters that could control a terminal. Uses JSON escapes, so that JSON output stays valid. */
+  /**
+   * Escapes characters that could control a terminal. Uses JSON escapes, so that JSON output stays
+   * valid.
+   */
   static String printable(String text) {
     return CONTROLS
         .matcher(text)

@@ -8,14 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Provides sample keys that every Java installation has: the names of the JDK's roughly 30,000 classes. */
+/**
+ * Provides sample keys that every Java installation has: the names of the JDK's roughly 30,000
+ * classes.
+ */
 final class ClassNames {
   private static final String SUFFIX = ".class";
 
   private ClassNames() {}
 
   /**
-   * Writes the sorted, distinct class names of the running JDK, one per line, and returns their number.
+   * Writes the sorted, distinct class names of the running JDK, one per line, and returns their
+   * number.
    */
   static int writeTo(Path file) throws IOException {
     Path modules = FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules");

@@ -19,7 +19,10 @@ final class KeyFile {
 
   private KeyFile() {}
 
-  /** Returns each key with its line number as the value. Warns about skipped lines, and about keys with surrounding whitespace. */
+  /**
+   * Returns each key with its line number as the value. Warns about skipped lines, and about keys
+   * with surrounding whitespace.
+   */
   static Map<String, byte[]> read(Path file, Console console) throws IOException {
     Map<String, byte[]> pairs = new LinkedHashMap<>();
     List<String> lines = lines(file);

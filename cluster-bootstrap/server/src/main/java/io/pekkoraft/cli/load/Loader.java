@@ -24,14 +24,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes keys in batches, with at-least-once delivery. A failed batch is retried at another node, so a load survives leader changes and node crashes. The requests carry no idempotency keys, because so many keys would fill the table that all clients share.
+ * Writes keys in batches, with at-least-once delivery. A failed batch is retried at another node,
+ * so a load survives leader changes and node crashes. The requests carry no idempotency keys,
+ * because so many keys would fill the table that all clients share.
  *
- * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and the other nodes are already warmed up.
+ * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and
+ * the other nodes are already warmed up.
  */
 public final class Loader {
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
-  /** The number of concurrent requests among which the writes in flight are divided, so that every node is kept busy. */
+  /**
+   * The number of concurrent requests among which the writes in flight are divided, so that every
+   * node is kept busy.
+   */
   private static final int REQUESTS = 8;
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -48,7 +54,10 @@ public final class Loader {
   private final int perRequest;
   private final AtomicInteger turn = new AtomicInteger();
 
-  /** For each node, the time at which it may be tried again after a failure, or 0 if it has not failed. */
+  /**
+   * For each node, the time at which it may be tried again after a failure, or 0 if it has not
+   * failed.
+   */
   private final AtomicLongArray triedAgainAtNanos;
 
   private final AtomicInteger acknowledged = new AtomicInteger();
@@ -86,7 +95,8 @@ public final class Loader {
   /**
    * Writes all pairs, and returns when they are acknowledged.
    *
-   * @throws LoadFailedException if a write is permanently refused, or not acknowledged within two minutes
+   * @throws LoadFailedException if a write is permanently refused, or not acknowledged within two
+   *     minutes
    */
   public void load(Map<String, byte[]> pairs) throws InterruptedException {
     CountDownLatch open = new CountDownLatch(pairs.size());
@@ -133,13 +143,17 @@ public final class Loader {
   }
 
   /**
-   * Returns the highest write latency, including retries. Excludes the writes that {@link #longestOfLost} covers.
+   * Returns the highest write latency, including retries. Excludes the writes that {@link
+   * #longestOfLost} covers.
    */
   public Duration longest() {
     return Duration.ofNanos(longestNanos.get());
   }
 
-  /** Returns the highest latency of the writes that were in flight at a node that died or did not answer. */
+  /**
+   * Returns the highest latency of the writes that were in flight at a node that died or did not
+   * answer.
+   */
   public Duration longestOfLost() {
     return Duration.ofNanos(longestOfLostNanos.get());
   }
@@ -153,7 +167,10 @@ public final class Loader {
             .whenComplete((response, lost) -> onAnswer(writes, node, response, lost));
   }
 
-  /** Picks nodes round-robin. A node that has failed gets only an occasional request, until one succeeds. */
+  /**
+   * Picks nodes round-robin. A node that has failed gets only an occasional request, until one
+   * succeeds.
+   */
   private int nextNode() {
     for (int tried = 0; tried < nodes.size(); tried++) {
       int node = inTurn();

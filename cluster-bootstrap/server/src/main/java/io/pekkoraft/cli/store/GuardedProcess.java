@@ -76,7 +76,9 @@ final class GuardedProcess implements AutoCloseable {
   }
 
   /**
-   * Returns whether the program or a signalled descendant is still running. Descendants are checked because a signalled shell exits at once and leaves its children running. Zombies, which may never be reaped in a container, are recognized by their missing command line.
+   * Returns whether the program or a signalled descendant is still running. Descendants are checked
+   * because a signalled shell exits at once and leaves its children running. Zombies, which may
+   * never be reaped in a container, are recognized by their missing command line.
    */
   private boolean isRunning(Process program) {
     return program.isAlive()

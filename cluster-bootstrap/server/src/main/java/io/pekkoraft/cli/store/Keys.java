@@ -96,7 +96,8 @@ record Keys(Store store, String map, Duration retryTimeout) {
   }
 
   /**
-   * Passes all entries with the prefix to the consumer, in key order. The listing includes all writes that were confirmed before the call.
+   * Passes all entries with the prefix to the consumer, in key order. The listing includes all
+   * writes that were confirmed before the call.
    *
    * @return for a map, the cursor from which a watch misses no later change
    */

@@ -16,13 +16,18 @@ import java.util.function.Consumer;
 /**
  * A lock of the group, for an owner that exists only in this process.
  *
- * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of that time. Without a renewal, the guarded program is told to stop at 70%, and must have stopped at 90%. The last 10% allow for clock drift.
+ * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of
+ * that time. Without a renewal, the guarded program is told to stop at 70%, and must have stopped
+ * at 90%. The last 10% allow for clock drift.
  */
 final class Lock {
   /** A node lets a request wait for no more than a few seconds. */
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
-  /** How long the owner keeps its place in the queue. Long enough for a request to time out and be retried at another node. */
+  /**
+   * How long the owner keeps its place in the queue. Long enough for a request to time out and be
+   * retried at another node.
+   */
   private static final Duration PLACE_IN_QUEUE = Duration.ofSeconds(15);
 
   /** How long a request is retried before the outage is reported and a new request is made. */
@@ -58,7 +63,8 @@ final class Lock {
    * Waits for the lock, and returns its fencing token.
    *
    * @param waiting receives progress messages, which name the current holder or describe an outage
-   * @throws RequestFailedException if the lock is not granted by the deadline, or is permanently refused
+   * @throws RequestFailedException if the lock is not granted by the deadline, or is permanently
+   *     refused
    */
   long acquire(Deadline deadline, Consumer<String> waiting) {
     while (true) {
@@ -114,7 +120,10 @@ final class Lock {
     return answer.json().require("token").number("token");
   }
 
-  /** Renews the lock, and returns its token. Sends no idempotency key, because a retry must extend the lock instead of getting a stored reply. */
+  /**
+   * Renews the lock, and returns its token. Sends no idempotency key, because a retry must extend
+   * the lock instead of getting a stored reply.
+   */
   private long renew(Deadline deadline) {
     return store.call(
         deadline,

@@ -124,13 +124,19 @@ public final class LockCommand extends Subcommand {
     }
   }
 
-  /** Returns whether the user's command has all its arguments. Without {@code --}, picocli would consume an argument such as {@code --json}. */
+  /**
+   * Returns whether the user's command has all its arguments. Without {@code --}, picocli would
+   * consume an argument such as {@code --json}.
+   */
   private boolean isCommandIntact() {
     List<String> words = Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
     return words.subList(words.size() - command.size(), words.size()).equals(command);
   }
 
-  /** Tries to release the lock, because an unanswered request may have been granted. If the release fails, the lock expires. */
+  /**
+   * Tries to release the lock, because an unanswered request may have been granted. If the release
+   * fails, the lock expires.
+   */
   private static void giveUp(Lock lock) {
     boolean unused = Thread.interrupted();
     try {

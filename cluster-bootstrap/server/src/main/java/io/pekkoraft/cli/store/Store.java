@@ -93,7 +93,9 @@ final class Store {
     }
   }
 
-  /** Chooses the first node that answers and seems able to serve, without waiting for frozen nodes. */
+  /**
+   * Chooses the first node that answers and seems able to serve, without waiting for frozen nodes.
+   */
   private Node choose(Set<String> tried) {
     Predicate<Node> promising =
         node ->
@@ -121,7 +123,10 @@ final class Store {
     return !upgradedOnly || node.says(status -> !status.version().isEmpty());
   }
 
-  /** Returns the failure for a group of older nodes. It is temporary if a node did not answer, because that node may be new enough. */
+  /**
+   * Returns the failure for a group of older nodes. It is temporary if a node did not answer,
+   * because that node may be new enough.
+   */
   private static RequestFailedException tooOld(Survey survey) {
     return RequestFailedException.refused(
         survey.nodes().stream().allMatch(Node::answers)

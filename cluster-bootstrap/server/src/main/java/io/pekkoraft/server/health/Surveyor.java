@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all members of one group at once, for {@code GET /health}, the status page and {@code raft
- * health}. Concurrent callers share one round of requests, so the traffic between the members does not grow with the number of HTTP clients.
+ * health}. Concurrent callers share one round of requests, so the traffic between the members does
+ * not grow with the number of HTTP clients.
  */
 public final class Surveyor {
-  /** A leader that applies no pending entry for this long counts as {@link HealthVerdict#STALLED}. */
+  /**
+   * A leader that applies no pending entry for this long counts as {@link HealthVerdict#STALLED}.
+   */
   public static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -59,7 +62,8 @@ public final class Surveyor {
   }
 
   /**
-   * Surveys the group. Completes within one second of the local member's answer, or within three if the leader has to be asked twice.
+   * Surveys the group. Completes within one second of the local member's answer, or within three if
+   * the leader has to be asked twice.
    *
    * @param local this process's member of the group
    */
@@ -132,7 +136,9 @@ public final class Surveyor {
   }
 
   /**
-   * Builds the survey, and asks the leader a second time if the group may be stalled. A member whose disk or state machine hangs still answers, so only the leader's progress shows whether writes succeed.
+   * Builds the survey, and asks the leader a second time if the group may be stalled. A member
+   * whose disk or state machine hangs still answers, so only the leader's progress shows whether
+   * writes succeed.
    */
   private static CompletionStage<HealthSurvey> conclude(
       Answer basis, List<Answer> answers, Executor later) {

@@ -39,7 +39,10 @@ final class VerdictRule {
         .orElseGet(this::withoutLeader);
   }
 
-  /** Returns the verdict for a leader that is unreachable from here, or died less than an election timeout ago. */
+  /**
+   * Returns the verdict for a leader that is unreachable from here, or died less than an election
+   * timeout ago.
+   */
   private static HealthVerdict withUnseenLeader(RaftStatus follower) {
     return new HealthVerdict(
         Level.DEGRADED,
@@ -147,7 +150,8 @@ final class VerdictRule {
   }
 
   /**
-   * Returns a member's problem, or an empty string. Lag is checked here, because the status's reason does not mention it. Witnesses are exempt, since they have no state.
+   * Returns a member's problem, or an empty string. Lag is checked here, because the status's
+   * reason does not mention it. Witnesses are exempt, since they have no state.
    */
   static String problem(RaftStatus status) {
     return !status.reason().isEmpty() || status.configuration().isWitness(status.node())

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * Decides which connections are served when there are more than the limit. A connection beyond the
  * limit may send a request, which then takes the place of the connection that has been idle for the
  * longest time. A connection is busy from the complete head of a request until the end of its
- * response, so a client that sends its headers slowly counts as idle. That avoids a header timeout, which a client on a slow link could exceed. Thread-safe.
+ * response, so a client that sends its headers slowly counts as idle. That avoids a header timeout,
+ * which a client on a slow link could exceed. Thread-safe.
  */
 final class ConnectionSlots {
   /** The number of connections beyond the limit that are kept open to read their first request. */
@@ -23,7 +24,10 @@ final class ConnectionSlots {
   /** How long a connection must be unused before another connection may replace it. */
   static final Duration IDLE = Duration.ofSeconds(1);
 
-  /** Requests that wait for another client's action, and so must leave connections free for that client. */
+  /**
+   * Requests that wait for another client's action, and so must leave connections free for that
+   * client.
+   */
   enum LongRequest {
     WATCH(4),
     LOCK_WAIT(8);
@@ -97,7 +101,8 @@ final class ConnectionSlots {
     }
 
     /**
-     * Records that the head of a request has arrived. The connection stays open until {@link #answered}.
+     * Records that the head of a request has arrived. The connection stays open until {@link
+     * #answered}.
      *
      * @return false if the connection is already being closed, so that no answer could be sent
      */
@@ -122,7 +127,10 @@ final class ConnectionSlots {
       activeNanos = nanos.getAsLong();
     }
 
-    /** Returns whether the connection is within the limit, after moving it to a free slot if there is one. */
+    /**
+     * Returns whether the connection is within the limit, after moving it to a free slot if there
+     * is one.
+     */
     boolean isServed() {
       synchronized (ConnectionSlots.this) {
         return served.contains(this) || (beyond.contains(this) && takeFreePlace());
@@ -136,7 +144,9 @@ final class ConnectionSlots {
       }
     }
 
-    /** Starts a long request. Returns false if long requests already fill the quota for this kind. */
+    /**
+     * Starts a long request. Returns false if long requests already fill the quota for this kind.
+     */
     boolean beginLong(LongRequest kind) {
       synchronized (ConnectionSlots.this) {
         long others =
@@ -146,7 +156,10 @@ final class ConnectionSlots {
       }
     }
 
-    /** Frees the slot, and gives it to a busy connection beyond the limit. May be called more than once. */
+    /**
+     * Frees the slot, and gives it to a busy connection beyond the limit. May be called more than
+     * once.
+     */
     void closed() {
       synchronized (ConnectionSlots.this) {
         remove();

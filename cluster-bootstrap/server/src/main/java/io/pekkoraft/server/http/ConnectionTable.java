@@ -30,7 +30,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections. Pekko's own limit stops accepting connections, which leaves the next client hanging. Here a new client replaces an idle or slow client, or gets an error response. Probes are answered even beyond the limit.
+ * Limits the number of connections. Pekko's own limit stops accepting connections, which leaves the
+ * next client hanging. Here a new client replaces an idle or slow client, or gets an error
+ * response. Probes are answered even beyond the limit.
  */
 final class ConnectionTable {
   private static final String NO_LONG_REQUESTS =
@@ -39,7 +41,10 @@ final class ConnectionTable {
 
   private static final Predicate<String> NO_TIME = Pattern.compile("0* ?[a-z]*").asMatchPredicate();
 
-  /** The same limit as in nginx. Headers stay in memory until the response, and do not count against the memory budget. */
+  /**
+   * The same limit as in nginx. Headers stay in memory until the response, and do not count against
+   * the memory budget.
+   */
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
   private final HttpApi api;
@@ -81,7 +86,10 @@ final class ConnectionTable {
             Runnable::run);
   }
 
-  /** Marks the slot as answered when the response body ends. A streamed response, such as a watch, keeps the slot busy even while it sends nothing. */
+  /**
+   * Marks the slot as answered when the response body ends. A streamed response, such as a watch,
+   * keeps the slot busy even while it sends nothing.
+   */
   private static HttpResponse reportingEnd(Slot slot, HttpResponse answer) {
     ResponseEntity entity = answer.entity();
     if (entity instanceof HttpEntity.Strict) {

@@ -155,7 +155,8 @@ public final class HttpApi {
   }
 
   /**
-   * Disables caching, which would make linearizable reads stale, and content sniffing, which could make a browser run a value as a script.
+   * Disables caching, which would make linearizable reads stale, and content sniffing, which could
+   * make a browser run a value as a script.
    */
   private static HttpResponse uncached(HttpResponse answer) {
     return answer

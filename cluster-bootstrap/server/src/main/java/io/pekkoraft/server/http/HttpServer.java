@@ -50,7 +50,10 @@ public final class HttpServer {
             });
   }
 
-  /** Applies the settings that correct responses depend on, so that no configuration can change them. */
+  /**
+   * Applies the settings that correct responses depend on, so that no configuration can change
+   * them.
+   */
   private static ServerSettings settings(ServerSettings configured) {
     return configured
         .withParserSettings(

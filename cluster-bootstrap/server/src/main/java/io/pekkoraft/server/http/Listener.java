@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts sockets, and puts TLS and Pekko's HTTP layer on each. Pekko's own binding does the same,
- * but does not allow inserting {@link UnparsedInput}, and does not count sockets that wait to be closed.
+ * but does not allow inserting {@link UnparsedInput}, and does not count sockets that wait to be
+ * closed.
  */
 final class Listener {
   private static final Duration LAST_ANSWERS = Duration.ofMillis(100);
@@ -90,7 +91,10 @@ final class Listener {
         .run(system);
   }
 
-  /** Closes each connection after its current response. Completes when all are closed, or shortly after the grace period. */
+  /**
+   * Closes each connection after its current response. Completes when all are closed, or shortly
+   * after the grace period.
+   */
   CompletionStage<Done> close(Duration grace) {
     noMoreRequests.shutdown();
     return allClosed(grace)
@@ -178,7 +182,10 @@ final class Listener {
         .atop(TLSPlacebo.getInstance());
   }
 
-  /** Uses the Scala API, because the Java API cannot mark a connection as secure. The cast is safe, since both APIs use the same model objects. */
+  /**
+   * Uses the Scala API, because the Java API cannot mark a connection as secure. The cast is safe,
+   * since both APIs use the same model objects.
+   */
   @SuppressWarnings("unchecked")
   private BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> httpLayer() {
     BidiFlow<?, ?, ?, ?, NotUsed> layer =

@@ -201,7 +201,9 @@ final class Routes {
     return remembered.answer(call, body, () -> members.handle(call.request(), call.path(), body));
   }
 
-  /** Returns the routes for a path, one per method. The first matching pattern in the table wins. */
+  /**
+   * Returns the routes for a path, one per method. The first matching pattern in the table wins.
+   */
   List<Route> at(String path) {
     for (Route first : table) {
       if (first.isAt(path)) {

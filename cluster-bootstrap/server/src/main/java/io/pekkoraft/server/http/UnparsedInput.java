@@ -24,7 +24,9 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Charges the {@link MemoryBudget} for the bytes that Pekko's parser buffers for one connection. The parser buffers a request head or a body chunk until it is complete, which can take 1 MiB per connection.
+ * Charges the {@link MemoryBudget} for the bytes that Pekko's parser buffers for one connection.
+ * The parser buffers a request head or a body chunk until it is complete, which can take 1 MiB per
+ * connection.
  */
 final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbound>> {
   /** The parser holds both the raw bytes and their parsed form. */
@@ -49,7 +51,10 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
     lease.dropWhenSlow(drop);
   }
 
-  /** Must be called for each request that the parser emits. Returns the request to use in its place, whose body is also tracked. */
+  /**
+   * Must be called for each request that the parser emits. Returns the request to use in its place,
+   * whose body is also tracked.
+   */
   HttpRequest parsed(HttpRequest request) {
     handedOn();
     RequestEntity entity = request.entity();
@@ -73,7 +78,10 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
         .addAttribute(RequestMemory.INPUT_LEASE, lease);
   }
 
-  /** Releases the reservation. After the last response, Pekko still reads for a while but discards the input. */
+  /**
+   * Releases the reservation. After the last response, Pekko still reads for a while but discards
+   * the input.
+   */
   void parserEnded() {
     isParserGone = true;
     lease.close();

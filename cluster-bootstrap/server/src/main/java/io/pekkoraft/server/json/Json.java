@@ -21,7 +21,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between JSON and maps, lists, strings, numbers, booleans and null. It avoids Jackson's data binding, which would become a dependency of every application that uses {@code pekko-raft-cluster-bootstrap}. */
+/**
+ * Converts between JSON and maps, lists, strings, numbers, booleans and null. It avoids Jackson's
+ * data binding, which would become a dependency of every application that uses {@code
+ * pekko-raft-cluster-bootstrap}.
+ */
 public final class Json {
   /** The deepest nesting of arrays and objects that is read. */
   public static final int MAX_DEPTH = 16;

@@ -32,7 +32,10 @@ public final class RequestJson {
   private static final int MAX_NAME_LENGTH = 256;
   private static final int MAX_NUMBER_LENGTH = 64;
 
-  /** Shorter input is decoded in one step, because a {@code Reader} would allocate a buffer of this size. */
+  /**
+   * Shorter input is decoded in one step, because a {@code Reader} would allocate a buffer of this
+   * size.
+   */
   private static final int STREAMED_FROM_BYTES = 8192;
 
   private static final ByteString BYTE_ORDER_MARK = ByteString.fromInts(0xEF, 0xBB, 0xBF);
@@ -80,7 +83,8 @@ public final class RequestJson {
    * Reads a whole body. The values have the same types as in {@link Json#parse}.
    *
    * @param maxValues the limit on the number of values, including nested objects and arrays
-   * @throws IllegalArgumentException if the body is not one object within the limits; the client gets the message
+   * @throws IllegalArgumentException if the body is not one object within the limits; the client
+   *     gets the message
    */
   public static Map<String, @Nullable Object> object(ByteString body, int maxValues) {
     Map<String, @Nullable Object> object = objectOrBlank(body, maxValues);

@@ -16,7 +16,8 @@ final class AbandonableCapture implements CapturedState {
   }
 
   /**
-   * Aborts the snapshot, and returns when the captured state has been released. If {@link #writeTo} is running, this blocks until its next write fails.
+   * Aborts the snapshot, and returns when the captured state has been released. If {@link #writeTo}
+   * is running, this blocks until its next write fails.
    */
   void abandon() {
     isAbandoned = true;

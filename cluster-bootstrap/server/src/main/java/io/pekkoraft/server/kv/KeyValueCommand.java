@@ -17,7 +17,8 @@ import java.util.List;
  * value        the rest   only in a put
  * </pre>
  *
- * <p>Operation 4 repeats key length, key, value length (4 bytes) and value. Operation 5 repeats key length and key.
+ * <p>Operation 4 repeats key length, key, value length (4 bytes) and value. Operation 5 repeats key
+ * length and key.
  */
 public sealed interface KeyValueCommand {
 
@@ -84,7 +85,8 @@ public sealed interface KeyValueCommand {
   /**
    * Decodes the result of {@link #toBytes}.
    *
-   * @throws IllegalArgumentException if the bytes are malformed or have an unknown version. Guessing at a newer format could make the members' states diverge
+   * @throws IllegalArgumentException if the bytes are malformed or have an unknown version.
+   *     Guessing at a newer format could make the members' states diverge
    */
   static KeyValueCommand fromBytes(byte[] command) {
     if (command.length < Codec.HEADER_BYTES) {

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A result of {@link KeyValueStore}. It is encoded as a version byte (1), a status byte (0 absent, 1 present), and the value of a get.
+ * A result of {@link KeyValueStore}. It is encoded as a version byte (1), a status byte (0 absent,
+ * 1 present), and the value of a get.
  *
  * @param present whether the key had a value before the command
  * @param value the value that a get has found

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Keys and values, sorted by key so that equal states give equal snapshots. {@link #view} may be
  * read by any thread while commands are applied.
  *
- * <p>Version 1 of the snapshot format is: version (1 byte), index of the last applied command (8 bytes), count
- * (4 bytes), then for each key its length (2 bytes), UTF-8, the value's length (4 bytes) and the
- * value; integers are big-endian.
+ * <p>Version 1 of the snapshot format is: version (1 byte), index of the last applied command (8
+ * bytes), count (4 bytes), then for each key its length (2 bytes), UTF-8, the value's length (4
+ * bytes) and the value; integers are big-endian.
  */
 public final class KeyValueStore implements StateMachine {
   private static final byte SNAPSHOT_VERSION = 1;
@@ -60,7 +60,10 @@ public final class KeyValueStore implements StateMachine {
       return generation;
     }
 
-    /** Returns whether a snapshot is being restored. The view is then empty, and must not serve reads. */
+    /**
+     * Returns whether a snapshot is being restored. The view is then empty, and must not serve
+     * reads.
+     */
     public boolean isRestoring() {
       return isRestoring;
     }

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
  * @param prefix may be empty; for a map it begins with the map's name and a slash
  */
 public record PrefixDeletion(boolean ofMaps, String prefix) {
-  /** The maximum number of {@code /kv} keys that one command deletes. Changing it requires a new state machine version. */
+  /**
+   * The maximum number of {@code /kv} keys that one command deletes. Changing it requires a new
+   * state machine version.
+   */
   static final int MAX_KEYS = 10_000;
 
   private static final byte VERSION = 1;

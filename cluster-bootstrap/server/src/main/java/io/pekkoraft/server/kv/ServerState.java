@@ -19,7 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's state machine, which combines a key-value store and the structures. If there are no structures, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
+ * The server's state machine, which combines a key-value store and the structures. If there are no
+ * structures, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2,
+ * the structures' snapshot and the store's snapshot.
  */
 public final class ServerState implements StateMachine, SessionUsage {
   /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
@@ -54,7 +56,8 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Returns the heap use of keys, values and locks. During a restore, the result is at least the previous size, so that a full node keeps refusing writes. Thread-safe.
+   * Returns the heap use of keys, values and locks. During a restore, the result is at least the
+   * previous size, so that a full node keeps refusing writes. Thread-safe.
    */
   public long bytes() {
     return Math.max(replacedBytes, store.view().bytes() + structures.usage().heapBytes());
@@ -88,8 +91,8 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Version 2 enables version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes} and
-   * {@link PrefixDeletion}.
+   * Version 2 enables version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes}
+   * and {@link PrefixDeletion}.
    */
   @Override
   public int newestVersion() {
@@ -218,7 +221,8 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Drops the current state first, because the heap may have no room for both states. A snapshot in progress is abandoned, since it would retain the old state.
+   * Drops the current state first, because the heap may have no room for both states. A snapshot in
+   * progress is abandoned, since it would retain the old state.
    */
   @Override
   public void restore(InputStream stream) throws IOException {

@@ -34,7 +34,10 @@ public final class Members {
   private static final String EXPECTED = "expected";
   private static final int HEX = 16;
 
-  /** The fields that a member may have in a request. Informational fields of {@code GET /members} are accepted and ignored. */
+  /**
+   * The fields that a member may have in a request. Informational fields of {@code GET /members}
+   * are accepted and ignored.
+   */
   private static final Set<String> KNOWN =
       Set.of(
           ID,
@@ -105,7 +108,9 @@ public final class Members {
   // --- membership changes
 
   /**
-   * Changes the members. A request with {@code id} makes that member a voter, or with {@code votes: false} a learner, which need not have joined yet. A request with {@code members} replaces the whole list, if the current list equals {@code expected}.
+   * Changes the members. A request with {@code id} makes that member a voter, or with {@code votes:
+   * false} a learner, which need not have joined yet. A request with {@code members} replaces the
+   * whole list, if the current list equals {@code expected}.
    */
   public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
     return change(
@@ -199,7 +204,10 @@ public final class Members {
     return !Boolean.FALSE.equals(votes);
   }
 
-  /** Resolves a member in a request. An existing member needs only its id, and a new voter also needs its address and incarnation. */
+  /**
+   * Resolves a member in a request. An existing member needs only its id, and a new voter also
+   * needs its address and incarnation.
+   */
   private static Member member(Configuration present, Map<?, ?> asked) {
     if (!KNOWN.containsAll(asked.keySet()) || !(asked.get(ID) instanceof String id)) {
       throw new IllegalArgumentException(
@@ -251,7 +259,9 @@ public final class Members {
 
   // --- listing
 
-  /** Lists the members and their roles. A leader also reports each member's replication progress. */
+  /**
+   * Lists the members and their roles. A leader also reports each member's replication progress.
+   */
   public CompletionStage<MembersResponse> show() {
     // A status has the addresses stored in the log. Only an explanation has the current ones.
     return group

@@ -16,7 +16,8 @@ class DownloadTest {
   @TempDir Path directory;
 
   @Test
-  void a_broken_connection_is_reported_as_a_request_failure_and_leaves_no_file() throws IOException {
+  void a_broken_connection_is_reported_as_a_request_failure_and_leaves_no_file()
+      throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(

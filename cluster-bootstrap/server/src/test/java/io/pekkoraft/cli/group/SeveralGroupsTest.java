@@ -30,7 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how the commands combine the results of several stub groups. {@code AllGroupsToolTest} uses real groups.
+ * Tests how the commands combine the results of several stub groups. {@code AllGroupsToolTest} uses
+ * real groups.
  */
 class SeveralGroupsTest {
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);

@@ -23,7 +23,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/** Runs curl command lines directly against {@link HttpApi}, without a socket. By default they appear to come from loopback. */
+/**
+ * Runs curl command lines directly against {@link HttpApi}, without a socket. By default they
+ * appear to come from loopback.
+ */
 final class Curl {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
@@ -37,7 +40,10 @@ final class Curl {
     this.materializer = materializer;
   }
 
-  /** Runs a command line. The response must contain the text after {@code #}, or be successful if there is no such text. */
+  /**
+   * Runs a command line. The response must contain the text after {@code #}, or be successful if
+   * there is no such text.
+   */
   String type(String line) {
     String[] parts = line.split(" +# ", 2);
     HttpResponse response = ask(parts[0]).join();

@@ -590,7 +590,9 @@ class FullNodeTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the node reaches the expected state").pollInterval(Duration.ofMillis(1)).until(condition);
+    Waiting.await("the node reaches the expected state")
+        .pollInterval(Duration.ofMillis(1))
+        .until(condition);
   }
 
   private void fill(String path) {

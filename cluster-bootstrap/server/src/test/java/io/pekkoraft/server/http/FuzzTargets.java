@@ -77,7 +77,10 @@ public final class FuzzTargets {
     }
   }
 
-  /** Fuzzes the body of {@code POST /kv}. Each accepted line must give a command that survives encoding and decoding. */
+  /**
+   * Fuzzes the body of {@code POST /kv}. Each accepted line must give a command that survives
+   * encoding and decoding.
+   */
   public static final class Lines {
     static final List<String> SAMPLES =
         List.of(
@@ -102,7 +105,10 @@ public final class FuzzTargets {
     }
   }
 
-  /** Fuzzes the body of {@code POST /map/MAP}. Each accepted value must appear unchanged in a listing. */
+  /**
+   * Fuzzes the body of {@code POST /map/MAP}. Each accepted value must appear unchanged in a
+   * listing.
+   */
   public static final class Step {
     static final List<String> SAMPLES =
         List.of(

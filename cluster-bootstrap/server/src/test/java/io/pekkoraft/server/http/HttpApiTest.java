@@ -384,7 +384,9 @@ class HttpApiTest {
     return request(HttpMethods.DELETE, target);
   }
 
-  /** Builds a request with the raw URI header that Pekko adds under {@link HttpServer}'s settings. */
+  /**
+   * Builds a request with the raw URI header that Pekko adds under {@link HttpServer}'s settings.
+   */
   private static HttpRequest request(HttpMethod method, String target) {
     return HttpRequest.create(target).withMethod(method).addHeader(RawRequestURI.create(target));
   }

@@ -121,8 +121,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void client_certificates_authenticate_writes_and_the_server_key_is_reloaded()
-      throws Exception {
+  void client_certificates_authenticate_writes_and_the_server_key_is_reloaded() throws Exception {
     KeyStore node = newKey("node");
     KeyStore worker = newKey("worker");
     Path certificate = file("node.crt", certificate(node));

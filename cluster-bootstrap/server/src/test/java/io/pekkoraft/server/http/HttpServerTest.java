@@ -189,7 +189,8 @@ class HttpServerTest {
   }
 
   @Test
-  void an_unencoded_non_ascii_character_is_refused_with_advice_on_percent_encoding() throws IOException {
+  void an_unencoded_non_ascii_character_is_refused_with_advice_on_percent_encoding()
+      throws IOException {
     assertThat(ask("PUT /kv/a|{b}", "v")).startsWith("HTTP/1.1 204");
     assertThat(node.store.view().entries()).containsOnlyKeys("a|{b}");
     assertThat(ask("PUT /kv/für", "v")).startsWith("HTTP/1.1 400").contains("%C3%BC for ü");
@@ -445,7 +446,9 @@ class HttpServerTest {
     }
   }
 
-  /** Sends a raw request, without a client library's normalization, and reads the whole response. */
+  /**
+   * Sends a raw request, without a client library's normalization, and reads the whole response.
+   */
   private String ask(String line, String body) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return ask(socket, line, body);

@@ -167,7 +167,10 @@ class LockRouteTest {
     curl.type(release + "  # 204");
   }
 
-  /** Advances the wall clock, so that a command with a timestamp would differ from its earlier attempt. */
+  /**
+   * Advances the wall clock, so that a command with a timestamp would differ from its earlier
+   * attempt.
+   */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
     Waiting.await("the next millisecond").until(() -> System.currentTimeMillis() != now);

@@ -62,7 +62,10 @@ final class OneNode implements ServedNode, RaftGroup {
   /** The outcomes of the next proposals. An empty element lets its proposal commit. */
   final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
 
-  /** If set, simulates lag: commands are applied to this leader's state at once, and to the local state only before a linearizable read. */
+  /**
+   * If set, simulates lag: commands are applied to this leader's state at once, and to the local
+   * state only before a linearizable read.
+   */
   volatile @Nullable ServerState leaderAhead;
 
   private final Queue<Runnable> unapplied = new ArrayDeque<>();

@@ -93,7 +93,10 @@ class ToolsOverHttpsTest {
     return serve(protection(certificate));
   }
 
-  /** Returns a protection that presents the named certificate, and accepts the token or the worker's certificate. */
+  /**
+   * Returns a protection that presents the named certificate, and accepts the token or the worker's
+   * certificate.
+   */
   private static HttpProtection protection(String certificate) {
     return HttpProtection.of(
         directory.resolve("token"),

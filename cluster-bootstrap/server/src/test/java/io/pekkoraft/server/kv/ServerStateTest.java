@@ -81,7 +81,9 @@ class ServerStateTest {
         .toList();
   }
 
-  /** Restores a snapshot, and returns how many old values were still reachable when reading began. */
+  /**
+   * Restores a snapshot, and returns how many old values were still reachable when reading began.
+   */
   private static long keptDuringRestore(
       ServerState state, byte[] snapshot, List<WeakReference<byte[]>> old) throws IOException {
     AtomicLong kept = new AtomicLong(-1);

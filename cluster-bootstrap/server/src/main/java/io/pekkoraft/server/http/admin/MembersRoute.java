@@ -23,7 +23,9 @@ import org.apache.pekko.util.ByteString;
  *
  * <ul>
  *   <li>{@code GET /members}
- *   <li>{@code POST /members}: {@code {"id":"d"}} makes a member a voter, or with {@code "votes":false} a learner; {@code {"expected":[...],"members":[...]}} replaces the whole list
+ *   <li>{@code POST /members}: {@code {"id":"d"}} makes a member a voter, or with {@code
+ *       "votes":false} a learner; {@code {"expected":[...],"members":[...]}} replaces the whole
+ *       list
  *   <li>{@code DELETE /members/ID}
  *   <li>{@code POST /transfer?to=ID}; without {@code to}, the leader chooses its successor
  * </ul>

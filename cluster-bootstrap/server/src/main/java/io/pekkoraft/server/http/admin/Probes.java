@@ -8,11 +8,18 @@ import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Readiness and liveness probes for load balancers and supervisors, which read only the status code. */
+/**
+ * Readiness and liveness probes for load balancers and supervisors, which read only the status
+ * code.
+ */
 final class Probes {
   private Probes() {}
 
-  /** Returns 200 if the member knows a leader and its state is recent. A full store still counts as ready: all members fill up together, so a load balancer would drop them all, and block the deletions that make room. */
+  /**
+   * Returns 200 if the member knows a leader and its state is recent. A full store still counts as
+   * ready: all members fill up together, so a load balancer would drop them all, and block the
+   * deletions that make room.
+   */
   static HttpResponse ready(RaftStatus status) {
     if (status.configuration().isWitness(status.node())) {
       return Problem.unavailable("NotReady", "a witness takes no requests");

@@ -19,7 +19,8 @@ import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /skip?index=INDEX&hash=HASH} makes all members skip a command. This can undo a confirmed write, so it needs administrator access.
+ * {@code POST /skip?index=INDEX&hash=HASH} makes all members skip a command. This can undo a
+ * confirmed write, so it needs administrator access.
  */
 public final class SkipRoute {
   public static final String PATH = "/skip";

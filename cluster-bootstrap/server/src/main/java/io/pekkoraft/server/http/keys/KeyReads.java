@@ -24,7 +24,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code GET /kv/KEY}. Reads are linearizable unless {@link ConsistencyParameter} selects another level. The header {@code Raft-Index} gives the last log index that the response reflects.
+ * Handles {@code GET /kv/KEY}. Reads are linearizable unless {@link ConsistencyParameter} selects
+ * another level. The header {@code Raft-Index} gives the last log index that the response reflects.
  */
 public final class KeyReads {
   private final ServedNode node;
@@ -62,7 +63,10 @@ public final class KeyReads {
                             : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
   }
 
-  /** Maps a refusal to a response. If a read timed out waiting for an index, the response reports the applied index. */
+  /**
+   * Maps a refusal to a response. If a read timed out waiting for an index, the response reports
+   * the applied index.
+   */
   private HttpResponse refused(Outcome why, ReadConsistency consistency) {
     return why instanceof Outcome.TimedOut late
             && consistency instanceof ReadConsistency.NotBefore bound

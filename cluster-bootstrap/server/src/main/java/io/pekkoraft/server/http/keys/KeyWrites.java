@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see {@link
  * WriteLines}), and deletions by prefix. The header {@code Raft-Index} gives the write's log index.
  *
- * <p>These keys have no {@code ETag}, because each would need a revision in memory and in snapshots. Only maps support conditional writes.
+ * <p>These keys have no {@code ETag}, because each would need a revision in memory and in
+ * snapshots. Only maps support conditional writes.
  */
 public final class KeyWrites {
   private final ServedNode node;
@@ -183,7 +184,10 @@ public final class KeyWrites {
                     group, bytes, writes.size(), remaining, admission, Problem::of));
   }
 
-  /** Returns an error response, or null if there is room for the writes. A retry needs no room, unless part of its batch is still unwritten. */
+  /**
+   * Returns an error response, or null if there is room for the writes. A retry needs no room,
+   * unless part of its batch is still unwritten.
+   */
   private @Nullable HttpResponse noRoom(List<Write> writes, IdempotencyKey once) {
     NodeLimits limits = node.limits();
     if (!WriteAdmission.admitsKey(limits, once, WriteAdmission.onlyFrees(writes))) {

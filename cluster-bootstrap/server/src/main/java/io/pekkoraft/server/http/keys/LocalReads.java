@@ -21,7 +21,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads this node's local state, which may be stale. The header {@code Raft-Applied-Index} gives the applied index.
+ * Reads this node's local state, which may be stale. The header {@code Raft-Applied-Index} gives
+ * the applied index.
  *
  * <ul>
  *   <li>{@code GET /kv-local/KEY}: one value
@@ -32,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class LocalReads {
   private static final String APPLIED_INDEX = "Raft-Applied-Index";
 
-  /** The memory reserved for a listing, which retains the value that it is sending even if that value is deleted. */
+  /**
+   * The memory reserved for a listing, which retains the value that it is sending even if that
+   * value is deleted.
+   */
   private static final long LISTING_BYTES = KeyValueCommand.MAX_VALUE_BYTES;
 
   private final ServedNode node;
@@ -85,7 +89,8 @@ public final class LocalReads {
   }
 
   /**
-   * An iterator that stores only its current key. The map's own iterator would retain deleted entries, or a whole replaced state, for as long as the client reads.
+   * An iterator that stores only its current key. The map's own iterator would retain deleted
+   * entries, or a whole replaced state, for as long as the client reads.
    */
   private static final class Cursor {
     private final KeyValueStore store;

@@ -25,7 +25,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the writes of one {@code POST /kv}. They are packed into batch commands, which takes half the CPU time of one command per write. The response reports the outcome of each write.
+ * Proposes the writes of one {@code POST /kv}. They are packed into batch commands, which takes
+ * half the CPU time of one command per write. The response reports the outcome of each write.
  */
 final class ManyWrites {
   /** The maximum number of pending commands per request, which leaves room for other requests. */
@@ -37,7 +38,10 @@ final class ManyWrites {
   /** The size of the key's and the value's length fields in {@link Puts}. */
   private static final int LENGTH_FIELD_BYTES = 6;
 
-  /** The part number of a command that writes nothing, and binds the idempotency key to a digest of the whole request. */
+  /**
+   * The part number of a command that writes nothing, and binds the idempotency key to a digest of
+   * the whole request.
+   */
   private static final int DIGEST_PART = -1;
 
   private final List<String> notWritten = new ArrayList<>();
@@ -115,7 +119,10 @@ final class ManyWrites {
     return commands(writes, maxValueBytes).size();
   }
 
-  /** Splits the writes into batches. Deletions come first, because they make room. Reordering is safe, since no key occurs twice. */
+  /**
+   * Splits the writes into batches. Deletions come first, because they make room. Reordering is
+   * safe, since no key occurs twice.
+   */
   private static List<Batch> commands(List<Write> writes, int maxValueBytes) {
     List<Batch> commands = new ArrayList<>();
     for (Class<? extends Write> kind : List.of(Delete.class, Put.class)) {

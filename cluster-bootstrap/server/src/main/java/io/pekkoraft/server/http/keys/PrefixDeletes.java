@@ -37,7 +37,8 @@ final class PrefixDeletes {
   }
 
   /**
-   * Returns the prefix to delete. An empty {@code ?prefix=} is rejected, since it may come from an unset variable in a script.
+   * Returns the prefix to delete. An empty {@code ?prefix=} is rejected, since it may come from an
+   * unset variable in a script.
    *
    * @throws IllegalArgumentException if the parameters are invalid; the client gets the message
    */
@@ -55,7 +56,9 @@ final class PrefixDeletes {
     return parameters.get(0).second();
   }
 
-  /** Returns the response for a group in which an older member cannot delete several keys at once. */
+  /**
+   * Returns the response for a group in which an older member cannot delete several keys at once.
+   */
   static HttpResponse needsUpgrade() {
     return Problem.of(
         new Outcome.Rejected(

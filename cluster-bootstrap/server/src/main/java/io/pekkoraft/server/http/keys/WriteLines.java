@@ -17,7 +17,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of {@code POST /kv}. Each line is a JSON object with a {@code key} and one of: {@code value} for text, {@code base64} for binary data, or {@code "delete":true}.
+ * Parses the body of {@code POST /kv}. Each line is a JSON object with a {@code key} and one of:
+ * {@code value} for text, {@code base64} for binary data, or {@code "delete":true}.
  */
 public final class WriteLines {
   private static final String KEY = "key";
@@ -25,7 +26,10 @@ public final class WriteLines {
   private static final String BASE64 = "base64";
   private static final String DELETE = "delete";
 
-  /** More than a valid line needs, so that a line with an extra field gets the error that describes the format. */
+  /**
+   * More than a valid line needs, so that a line with an extra field gets the error that describes
+   * the format.
+   */
   private static final int MAX_VALUES = 32;
 
   /** The heap overhead of one parsed line. */
@@ -47,7 +51,8 @@ public final class WriteLines {
   }
 
   /**
-   * Returns the writes. If a key occurs on several lines, the last one wins. Empty lines are skipped.
+   * Returns the writes. If a key occurs on several lines, the last one wins. Empty lines are
+   * skipped.
    *
    * @throws RequestJson.TooLongException if a string is longer than any value may be
    * @throws IllegalArgumentException if a line is malformed; the client gets the message
@@ -103,7 +108,10 @@ public final class WriteLines {
             + " {\"key\":\"KEY\",\"base64\":\"BYTES\"} or {\"key\":\"KEY\",\"delete\":true}");
   }
 
-  /** Encodes text as UTF-8. Rejects an unpaired surrogate, which JSON allows and {@code getBytes} would turn into a question mark. */
+  /**
+   * Encodes text as UTF-8. Rejects an unpaired surrogate, which JSON allows and {@code getBytes}
+   * would turn into a question mark.
+   */
   public static byte[] bytes(String text) throws CharacterCodingException {
     ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
     byte[] bytes = new byte[encoded.remaining()];

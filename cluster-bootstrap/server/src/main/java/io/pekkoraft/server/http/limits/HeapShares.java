@@ -3,12 +3,17 @@ package io.pekkoraft.server.http.limits;
 import io.pekkoraft.message.KeyRoom;
 
 /**
- * Divides the heap among the resources that grow with client activity. The shares depend only on the heap size, not on the garbage collector, so nodes with equal heaps are full at the same point.
+ * Divides the heap among the resources that grow with client activity. The shares depend only on
+ * the heap size, not on the garbage collector, so nodes with equal heaps are full at the same
+ * point.
  */
 public record HeapShares(long heapBytes) {
   private static final long MIB = 1 << 20;
 
-  /** The memory for an idle node, the change history for watches, and the minimum for the log and HTTP. */
+  /**
+   * The memory for an idle node, the change history for watches, and the minimum for the log and
+   * HTTP.
+   */
   private static final long FIXED_BYTES = 80 * MIB;
 
   /** Chosen so that a heap of 512 MiB retains 32 MiB of log, which is the library's default. */
@@ -33,7 +38,10 @@ public record HeapShares(long heapBytes) {
         KeyRoom.LOWEST_LIMIT_BYTES, Math.min(KeyRoom.HIGHEST_LIMIT_BYTES, storeBytes() / 4));
   }
 
-  /** Returns the highest configurable limit for idempotency keys, which keeps them from filling the store. */
+  /**
+   * Returns the highest configurable limit for idempotency keys, which keeps them from filling the
+   * store.
+   */
   public long maxIdempotencyKeyBytes() {
     return Math.max(KeyRoom.LOWEST_LIMIT_BYTES, storeBytes() / 4 * 3);
   }
@@ -44,7 +52,8 @@ public record HeapShares(long heapBytes) {
   }
 
   /**
-   * Returns the highest suitable {@code pekko-raft.retained-log-bytes}. The log may use four times that much.
+   * Returns the highest suitable {@code pekko-raft.retained-log-bytes}. The log may use four times
+   * that much.
    */
   public long retainedLogBytes() {
     return Math.max(2 * MIB, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_LOG_BYTE);

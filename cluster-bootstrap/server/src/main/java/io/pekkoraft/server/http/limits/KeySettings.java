@@ -22,7 +22,10 @@ public record KeySettings(long tableBytes, Duration keptFor) {
         .formatted(inWords(keptFor), KEPT_FOR, KeyRoom.SETTING);
   }
 
-  /** Formats a duration in the configuration's syntax, using the largest unit that gives a whole number. */
+  /**
+   * Formats a duration in the configuration's syntax, using the largest unit that gives a whole
+   * number.
+   */
   public static String inWords(Duration time) {
     long seconds = time.toSeconds();
     if (time.toNanosPart() != 0 || seconds == 0) {

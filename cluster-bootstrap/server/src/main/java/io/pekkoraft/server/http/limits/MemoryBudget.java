@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory that all requests and answers in transit share. A request reserves what it needs in a
  * {@link Lease} before it allocates. If there is no room, slow clients are dropped to make some; if
- * that is not enough, the request is refused. Slow clients are dropped only then, because a fixed minimum rate would also abort a backup over a slow link. Thread-safe.
+ * that is not enough, the request is refused. Slow clients are dropped only then, because a fixed
+ * minimum rate would also abort a backup over a slow link. Thread-safe.
  */
 public final class MemoryBudget {
   /**
-   * The memory that a request may use without a reservation. The connection limit bounds the total. Small reads,
-   * deletions and lock requests therefore still work when the budget is exhausted.
+   * The memory that a request may use without a reservation. The connection limit bounds the total.
+   * Small reads, deletions and lock requests therefore still work when the budget is exhausted.
    */
   public static final int FREE_BYTES = 32 << 10;
 
@@ -26,7 +27,10 @@ public final class MemoryBudget {
 
   static final int PROGRESS_BYTES = 256 << 10;
 
-  /** Longer than a connection's idle timeout, so a transfer without progress for this long counts as abandoned. */
+  /**
+   * Longer than a connection's idle timeout, so a transfer without progress for this long counts as
+   * abandoned.
+   */
   private static final Duration ABANDONED = Duration.ofMinutes(2);
 
   private final long limit;
@@ -48,7 +52,10 @@ public final class MemoryBudget {
     return limit;
   }
 
-  /** Returns the largest possible reservation, which is granted only while no other request holds memory. */
+  /**
+   * Returns the largest possible reservation, which is granted only while no other request holds
+   * memory.
+   */
   long maxLeaseBytes() {
     return 2 * limit;
   }
@@ -120,7 +127,10 @@ public final class MemoryBudget {
       }
     }
 
-    /** Links this lease to another lease of the same request, so that it can grow even if the other holds the whole budget. */
+    /**
+     * Links this lease to another lease of the same request, so that it can grow even if the other
+     * holds the whole budget.
+     */
     void serve(Lease other) {
       synchronized (MemoryBudget.this) {
         served = other;

@@ -20,13 +20,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks the usage of each limited resource of a node, and counts the refusals. Thread-safe.
  *
- * <p>Memory use is calculated, not measured, because a garbage collector's figures come late and include garbage. The estimates are conservative, so requests are refused before the heap is really full.
+ * <p>Memory use is calculated, not measured, because a garbage collector's figures come late and
+ * include garbage. The estimates are conservative, so requests are refused before the heap is
+ * really full.
  */
 public final class NodeLimits {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLimits.class);
   private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
 
-  /** Buffer usage changes too quickly to be sampled, so the buffers count as full for this long after a refusal. */
+  /**
+   * Buffer usage changes too quickly to be sampled, so the buffers count as full for this long
+   * after a refusal.
+   */
   private static final Duration RECENT = Duration.ofSeconds(10);
 
   /** The maps count as full when an entry of this size no longer fits. */

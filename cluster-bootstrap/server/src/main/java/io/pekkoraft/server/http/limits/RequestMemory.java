@@ -26,7 +26,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's share of the {@link MemoryBudget}, from its first byte until the client has received the response. It is stored in an attribute of the request.
+ * One request's share of the {@link MemoryBudget}, from its first byte until the client has
+ * received the response. It is stored in an attribute of the request.
  */
 public final class RequestMemory {
   /** The attribute with the action that closes the request's connection. */
@@ -43,7 +44,9 @@ public final class RequestMemory {
   /** An answer of the state machine is in memory twice: encoded and decoded. */
   private static final int ANSWER_COPIES = 2;
 
-  /** Only responses above this size can be refused. Status, metrics and error responses are smaller. */
+  /**
+   * Only responses above this size can be refused. Status, metrics and error responses are smaller.
+   */
   private static final int REFUSABLE_BYTES = 256 << 10;
 
   private static final Outcome NO_ROOM = new Outcome.Overloaded(Duration.ofSeconds(1));
@@ -116,14 +119,19 @@ public final class RequestMemory {
     lease.resize(0);
   }
 
-  /** Records that a resource is full, and returns the outcome for the refused call. The response will name the resource. */
+  /**
+   * Records that a resource is full, and returns the outcome for the refused call. The response
+   * will name the resource.
+   */
   public Outcome refuse(Resource resource) {
     refusal = limits.refusal(resource);
     return NO_ROOM;
   }
 
   /**
-   * Reads from the state machine, and reserves memory for the answer before it is built. Most answers are small and need one read. For a large answer, the first read returns only the size. Reserving the maximum for every read would allow only a few concurrent reads.
+   * Reads from the state machine, and reserves memory for the answer before it is built. Most
+   * answers are small and need one read. For a large answer, the first read returns only the size.
+   * Reserving the maximum for every read would allow only a few concurrent reads.
    */
   public CompletionStage<ReadOutcome> read(
       RaftClient client, byte[] query, ReadConsistency consistency, Duration timeout) {
@@ -170,7 +178,9 @@ public final class RequestMemory {
     return CompletableFuture.completedFuture(new ReadOutcome.Refused(why));
   }
 
-  /** Keeps the reservation until the response has been sent, and lets the budget drop a slow client. */
+  /**
+   * Keeps the reservation until the response has been sent, and lets the budget drop a slow client.
+   */
   private HttpResponse send(HttpResponse answer, boolean isRead) {
     HttpResponse refused = refusal;
     HttpResponse response =

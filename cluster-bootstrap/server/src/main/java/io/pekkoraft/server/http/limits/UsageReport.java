@@ -38,7 +38,10 @@ public final class UsageReport {
             .collect(Collectors.joining("; ")));
   }
 
-  /** Returns a queue that is at its limit if and only if the resource is full. Readers of the report rely on that. */
+  /**
+   * Returns a queue that is at its limit if and only if the resource is full. Readers of the report
+   * rely on that.
+   */
   private static Explanation.Queue queue(Usage usage) {
     long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);
     return new Explanation.Queue(usage.resource().label(), holds, usage.limit());

@@ -30,11 +30,14 @@ public final class Bodies {
   public static final int MAX_BYTES = 8 << 20;
 
   /**
-   * A same-thread executor. Without an explicit executor, Pekko's Scala-backed stages run their callbacks in the common pool, which starts a thread per task on a machine with two processors.
+   * A same-thread executor. Without an explicit executor, Pekko's Scala-backed stages run their
+   * callbacks in the common pool, which starts a thread per task on a machine with two processors.
    */
   private static final Executor SAME_THREAD = Runnable::run;
 
-  /** The approximate number of copies of a body in memory: raw, parsed, and encoded as a command. */
+  /**
+   * The approximate number of copies of a body in memory: raw, parsed, and encoded as a command.
+   */
   public static final int COPIES = 3;
 
   private final Materializer materializer;
@@ -48,7 +51,10 @@ public final class Bodies {
     this.timeout = timeout;
   }
 
-  /** Like {@link #readLarge}, but passes the body as one array. Use it only for bodies up to the size of a value. */
+  /**
+   * Like {@link #readLarge}, but passes the body as one array. Use it only for bodies up to the
+   * size of a value.
+   */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,
       int maxBytes,
@@ -58,7 +64,8 @@ public final class Bodies {
   }
 
   /**
-   * Reads the body, and passes it to {@code then}. Returns an error response instead if the body is too large, times out, or does not fit the memory budget.
+   * Reads the body, and passes it to {@code then}. Returns an error response instead if the body is
+   * too large, times out, or does not fit the memory budget.
    *
    * @param tooLarge the error message for a body of more than {@code maxBytes}
    */
@@ -93,7 +100,8 @@ public final class Bodies {
   }
 
   /**
-   * Collects a body. Memory is reserved as the bytes arrive, so a client cannot claim memory just by announcing a length. After a refusal, the rest of the body is discarded.
+   * Collects a body. Memory is reserved as the bytes arrive, so a client cannot claim memory just
+   * by announcing a length. After a refusal, the rest of the body is discarded.
    *
    * <p>The bytes are kept in blocks. G1 does not move large arrays, so a heap that holds large
    * values can lack room for one array of 8 MiB although a quarter of it is free.
@@ -159,7 +167,9 @@ public final class Bodies {
   }
 
   /**
-   * Discards the whole body before sending the refusal. Many clients read the response only after sending the body, and would otherwise see a closed connection. A client that sent {@code Expect} gets the refusal at once.
+   * Discards the whole body before sending the refusal. Many clients read the response only after
+   * sending the body, and would otherwise see a closed connection. A client that sent {@code
+   * Expect} gets the refusal at once.
    */
   CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse refusal) {
     if (request.getHeader("Expect").isPresent()) {

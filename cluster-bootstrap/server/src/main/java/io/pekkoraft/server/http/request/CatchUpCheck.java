@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Keeps a lagging node from overfilling the store. {@link WriteAdmission} checks the size of the local state, which is too small while the node lags. So after about 1 MiB of writes, further writes wait for a linearizable read, which completes only when the node has caught up. Checking every write would cost a round trip each. Thread-safe.
+ * Keeps a lagging node from overfilling the store. {@link WriteAdmission} checks the size of the
+ * local state, which is too small while the node lags. So after about 1 MiB of writes, further
+ * writes wait for a linearizable read, which completes only when the node has caught up. Checking
+ * every write would cost a round trip each. Thread-safe.
  */
 public final class CatchUpCheck {
   private static final long UNCHECKED_BYTES = 1 << 20;
@@ -37,10 +40,12 @@ public final class CatchUpCheck {
   /**
    * Runs a write that may enlarge the store, either at once or after this node has caught up.
    *
-   * @param bytes the full size of the write, since a stale state cannot tell how much data it replaces
+   * @param bytes the full size of the write, since a stale state cannot tell how much data it
+   *     replaces
    * @param items the number of keys or locks that it writes
    * @param write decides on admission and proposes, within the time that is left
-   * @param refused builds the result if this node fails to catch up, in which case nothing is proposed
+   * @param refused builds the result if this node fails to catch up, in which case nothing is
+   *     proposed
    */
   public <T> CompletionStage<T> whenRecent(
       RaftGroup group,

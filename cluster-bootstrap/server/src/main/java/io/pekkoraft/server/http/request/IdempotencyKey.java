@@ -17,7 +17,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * The {@code Idempotency-Key} header. Writes with the same key take effect only once, even if they are sent to different nodes.
+ * The {@code Idempotency-Key} header. Writes with the same key take effect only once, even if they
+ * are sent to different nodes.
  *
  * @param text the key, or empty if the header is absent
  * @param keptFor how long the answer to the write is remembered
@@ -67,13 +68,17 @@ public record IdempotencyKey(String text, Duration keptFor) {
   }
 
   /**
-   * Returns whether this member has a stored answer for every part of the request. If so, proposing the parts again changes nothing.
+   * Returns whether this member has a stored answer for every part of the request. If so, proposing
+   * the parts again changes nothing.
    */
   public boolean isAnswered(ServerState state, int parts) {
     return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
   }
 
-  /** Returns the key of one part. It can collide with a client's own key, but the format must stay, or a retry at a node of another release would write the part twice. */
+  /**
+   * Returns the key of one part. It can collide with a client's own key, but the format must stay,
+   * or a retry at a node of another release would write the part twice.
+   */
   private String ofPart(int part) {
     return part == 0 ? text : text + "/" + part;
   }

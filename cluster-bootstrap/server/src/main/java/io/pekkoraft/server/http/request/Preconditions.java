@@ -96,7 +96,9 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     return new Condition(key, Condition.Test.REVISION, revision, new byte[0]);
   }
 
-  /** Returns the 304 or 412 response that replaces a read's response; empty if all conditions hold. */
+  /**
+   * Returns the 304 or 412 response that replaces a read's response; empty if all conditions hold.
+   */
   public Optional<HttpResponse> insteadOf(HttpResponse answer) {
     if (isEmpty() || !answer.status().isSuccess()) {
       return Optional.empty();

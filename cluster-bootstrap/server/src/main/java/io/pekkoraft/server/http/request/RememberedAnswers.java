@@ -28,13 +28,19 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Implements {@code Idempotency-Key} for requests that are not commands of the state machine:
  * membership changes, transfers and skips.
  *
- * <p>A successful response is stored in the group's structures, with a time to live, before it is sent. Members of every release support that, and a retry at any node finds the response there. If no response was stored, the retry runs again, which is safe because these requests name the desired state.
+ * <p>A successful response is stored in the group's structures, with a time to live, before it is
+ * sent. Members of every release support that, and a retry at any node finds the response there. If
+ * no response was stored, the retry runs again, which is safe because these requests name the
+ * desired state.
  */
 public final class RememberedAnswers {
   /** HTTP clients cannot access keys with this prefix, because a map's name is never empty. */
   private static final String PREFIX = "/idempotency/";
 
-  /** Limits the wait, because a node that has just removed itself may never learn that its response was stored. */
+  /**
+   * Limits the wait, because a node that has just removed itself may never learn that its response
+   * was stored.
+   */
   private static final Duration WAIT_FOR_STORING = Duration.ofSeconds(2);
 
   private static final Outcome LATE =

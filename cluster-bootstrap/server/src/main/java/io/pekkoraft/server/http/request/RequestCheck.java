@@ -23,7 +23,9 @@ public final class RequestCheck {
   private static final List<String> NOT_ON_WRITES =
       List.of("Content-Range", "Range", "If-Range", "If-Modified-Since", "If-Unmodified-Since");
 
-  /** A read with any other range or date header gets the whole current value, as RFC 9110 allows. */
+  /**
+   * A read with any other range or date header gets the whole current value, as RFC 9110 allows.
+   */
   private static final List<String> NOT_ON_READS = List.of("If-Unmodified-Since");
 
   private RequestCheck() {}
@@ -107,7 +109,10 @@ public final class RequestCheck {
         : answer.addHeader(RawHeader.create("Raft-Ignored-Parameters", ignored));
   }
 
-  /** Returns whether a body is empty or a placeholder. Some HTTP libraries cannot send a POST without a body. */
+  /**
+   * Returns whether a body is empty or a placeholder. Some HTTP libraries cannot send a POST
+   * without a body.
+   */
   public static boolean isBlank(byte[] body) {
     return Set.of("", "{}", "null").contains(new String(body, UTF_8).strip());
   }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public record RequestTarget(String path, @Nullable String query) {
 
   /**
-   * @throws IllegalArgumentException if the target is not percent-encoded UTF-8; the client gets the message
+   * @throws IllegalArgumentException if the target is not percent-encoded UTF-8; the client gets
+   *     the message
    */
   public static RequestTarget of(HttpRequest request) {
     // HttpServer's settings make Pekko add this header.

@@ -11,7 +11,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * One entry of {@code Routes}: a method and path, the required access, and the request parts that the route supports. {@link RequestCheck} refuses a request that has any other part.
+ * One entry of {@code Routes}: a method and path, the required access, and the request parts that
+ * the route supports. {@link RequestCheck} refuses a request that has any other part.
  *
  * @param path may end with {@code *} or {@code *}{@code /*}; a star stands for any text
  * @param parameters the names that its query may have
@@ -33,8 +34,9 @@ public record Route(
     CONDITIONS,
     IDEMPOTENCY_KEY,
     /**
-     * Unknown parameters, which the response lists as ignored. Only status routes accept them: monitors
-     * add parameters of their own, and refusing those would take a healthy node out of service.
+     * Unknown parameters, which the response lists as ignored. Only status routes accept them:
+     * monitors add parameters of their own, and refusing those would take a healthy node out of
+     * service.
      */
     OTHER_PARAMETERS
   }

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Tracks the requests that wait for a majority. A stopping server answers them with an unknown outcome before it closes their connections.
+ * Tracks the requests that wait for a majority. A stopping server answers them with an unknown
+ * outcome before it closes their connections.
  */
 public final class WaitingRequests {
   private static final Outcome UNKNOWN =
@@ -24,7 +25,8 @@ public final class WaitingRequests {
   private volatile boolean ended;
 
   /**
-   * Runs a request, and returns its response, or an unknown outcome if the server stops first. After {@link #end}, new requests are refused.
+   * Runs a request, and returns its response, or an unknown outcome if the server stops first.
+   * After {@link #end}, new requests are refused.
    */
   public CompletionStage<HttpResponse> await(Supplier<CompletionStage<HttpResponse>> request) {
     if (ended) {
@@ -52,7 +54,8 @@ public final class WaitingRequests {
   }
 
   /**
-   * Waits up to the grace period for the pending requests, and answers the rest with an unknown outcome. Completes after a short delay that lets the last responses be sent.
+   * Waits up to the grace period for the pending requests, and answers the rest with an unknown
+   * outcome. Completes after a short delay that lets the last responses be sent.
    */
   public CompletionStage<Void> end(Duration grace) {
     return CompletableFuture.allOf(waiting.values().toArray(CompletableFuture[]::new))

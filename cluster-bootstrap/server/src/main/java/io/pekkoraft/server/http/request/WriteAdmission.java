@@ -16,13 +16,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a write may be proposed. A full store refuses only writes that would enlarge it. The receiving node decides before the write reaches the log, because the state machine must give the same results on members with different heap sizes.
+ * Decides whether a write may be proposed. A full store refuses only writes that would enlarge it.
+ * The receiving node decides before the write reaches the log, because the state machine must give
+ * the same results on members with different heap sizes.
  */
 public final class WriteAdmission {
   /** While the store is not full, one value of the largest size always fits. */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
-  /** A full store allows overwrites until the old values that a snapshot retains reach one eighth of the store's limit. */
+  /**
+   * A full store allows overwrites until the old values that a snapshot retains reach one eighth of
+   * the store's limit.
+   */
   private static final int KEPT_PART = 8;
 
   private WriteAdmission() {}
@@ -47,7 +52,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Returns whether there is room for a write's idempotency key. A retry needs no room. The table counts as full a little below its limit, and the rest is reserved for deletions and lock releases.
+   * Returns whether there is room for a write's idempotency key. A retry needs no room. The table
+   * counts as full a little below its limit, and the rest is reserved for deletions and lock
+   * releases.
    */
   public static boolean admitsKey(NodeLimits limits, IdempotencyKey once, boolean onlyFrees) {
     if (!once.isGiven() || limits.state().knowsKey(once.text())) {

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Produces a response body in chunks of a few kilobytes. The text is generated on demand, so a slow reader keeps only one chunk in memory.
+ * Produces a response body in chunks of a few kilobytes. The text is generated on demand, so a slow
+ * reader keeps only one chunk in memory.
  */
 public final class AnswerChunks implements Iterator<ByteString> {
   private static final int PIECE_LENGTH = 8 << 10;

@@ -20,12 +20,14 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Builds error responses as {@code application/problem+json} (RFC 9457), with two additional fields. {@code outcome} is a machine-readable error code, and {@code done} is one of:
+ * Builds error responses as {@code application/problem+json} (RFC 9457), with two additional
+ * fields. {@code outcome} is a machine-readable error code, and {@code done} is one of:
  *
  * <ul>
  *   <li>{@code "no"}: the request certainly had no effect
  *   <li>{@code "unknown"}: the request may take effect
- *   <li>{@code "partly"}: only some writes took effect, or new members were added but do not vote yet
+ *   <li>{@code "partly"}: only some writes took effect, or new members were added but do not vote
+ *       yet
  * </ul>
  */
 public final class Problem {
@@ -104,7 +106,10 @@ public final class Problem {
         : problem;
   }
 
-  /** Returns the response for a request that is rejected at the HTTP level, such as by Pekko's parser. */
+  /**
+   * Returns the response for a request that is rejected at the HTTP level, such as by Pekko's
+   * parser.
+   */
   public static HttpResponse unreadable(StatusCode status, String detail) {
     return problem(status, "Malformed", MembersResponse.NOT_DONE, detail);
   }
@@ -150,7 +155,8 @@ public final class Problem {
   }
 
   /**
-   * Returns the response for a proposal that was not committed. A reused idempotency key gives 409, and not the 422 of the IETF draft, because clients of 0.2.0 rely on that.
+   * Returns the response for a proposal that was not committed. A reused idempotency key gives 409,
+   * and not the 422 of the IETF draft, because clients of 0.2.0 rely on that.
    *
    * @throws IllegalArgumentException if it was committed
    */

@@ -24,9 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates and authorizes HTTP requests.
  *
- * <p>If a token or client certificate authorities are configured, writes and administration need those credentials, and optionally reads do too. This includes requests from loopback, because a local proxy cannot reliably be told from a local user.
+ * <p>If a token or client certificate authorities are configured, writes and administration need
+ * those credentials, and optionally reads do too. This includes requests from loopback, because a
+ * local proxy cannot reliably be told from a local user.
  *
- * <p>Otherwise everybody may read and write, except cross-origin web pages, and only users of the node's own machine may administer: see {@link RequestOrigin}. Probes are always open.
+ * <p>Otherwise everybody may read and write, except cross-origin web pages, and only users of the
+ * node's own machine may administer: see {@link RequestOrigin}. Probes are always open.
  */
 public final class HttpProtection {
   private static final String BEARER = "Bearer ";
@@ -140,7 +143,8 @@ public final class HttpProtection {
   }
 
   /**
-   * Returns the start of a curl command for an administrative request. The caller appends the path and the closing quote.
+   * Returns the start of a curl command for an administrative request. The caller appends the path
+   * and the closing quote.
    *
    * @param http the node's HTTP address; null if it is unknown
    * @param host the host on which the node listens
@@ -237,7 +241,9 @@ public final class HttpProtection {
         && MessageDigest.isEqual(token.get().getBytes(UTF_8), shown.getBytes(UTF_8));
   }
 
-  /** Returns the credentials after the scheme, or an empty string if the header uses another scheme. */
+  /**
+   * Returns the credentials after the scheme, or an empty string if the header uses another scheme.
+   */
   private static String after(String scheme, String authorization) {
     return authorization.regionMatches(true, 0, scheme, 0, scheme.length())
         ? authorization.substring(scheme.length()).strip()

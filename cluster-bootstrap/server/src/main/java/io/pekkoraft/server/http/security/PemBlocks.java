@@ -22,8 +22,8 @@ import org.apache.pekko.pki.pem.PEMDecoder;
 
 /**
  * Finds certificates and private keys in a PEM file (RFC 7468). Line ends and indentation do not
- * matter, and other text and blocks are skipped, so one file may hold both certificates and a key. Each method
- * throws an {@code IllegalArgumentException} that names the file if it is unusable.
+ * matter, and other text and blocks are skipped, so one file may hold both certificates and a key.
+ * Each method throws an {@code IllegalArgumentException} that names the file if it is unusable.
  */
 final class PemBlocks {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");

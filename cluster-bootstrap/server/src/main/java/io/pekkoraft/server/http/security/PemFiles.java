@@ -36,7 +36,8 @@ public final class PemFiles {
   record Tls(SSLContext context, List<X509Certificate> chain) {}
 
   /**
-   * Returns a supplier of the TLS context, which reloads the files when they change. The certificate and the key may be in one file.
+   * Returns a supplier of the TLS context, which reloads the files when they change. The
+   * certificate and the key may be in one file.
    *
    * @param certificate the certificate chain to present; null for none
    * @param key the certificate's private key
@@ -116,7 +117,10 @@ public final class PemFiles {
     return trust.getTrustManagers();
   }
 
-  /** Returns whether the keys match. A key store accepts a mismatched pair, and then every handshake fails. */
+  /**
+   * Returns whether the keys match. A key store accepts a mismatched pair, and then every handshake
+   * fails.
+   */
   private static boolean isPair(PrivateKey key, PublicKey certified)
       throws GeneralSecurityException {
     Signature signature =

@@ -25,8 +25,8 @@ public final class ReloadedValue<T> implements Supplier<T> {
   private long lookedNanos = System.nanoTime();
 
   /**
-   * @param maker builds the value from the files, in the given order; throws {@code IllegalArgumentException} if one is
-   *     unusable
+   * @param maker builds the value from the files, in the given order; throws {@code
+   *     IllegalArgumentException} if one is unusable
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ReloadedValue(List<Path> files, Function<List<SecretFile>, T> maker) {

@@ -14,7 +14,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /**
- * Determines where a request comes from. A loopback address does not prove a local user, because a reverse proxy or a browser on the same machine can send requests on behalf of others.
+ * Determines where a request comes from. A loopback address does not prove a local user, because a
+ * reverse proxy or a browser on the same machine can send requests on behalf of others.
  *
  * @param ownHosts names of this machine beside {@code localhost} and the loopback addresses
  * @param allowedOrigins web pages that may write, as {@code https://host:port}
@@ -66,7 +67,8 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
   }
 
   /**
-   * Returns whether the request comes from a web page that may not write. Comparing the origin with the {@code Host} header is not enough, because DNS rebinding can point any name at this node.
+   * Returns whether the request comes from a web page that may not write. Comparing the origin with
+   * the {@code Host} header is not enough, because DNS rebinding can point any name at this node.
    */
   boolean isForeignPage(HttpRequest request) {
     String origin = lower(request.getHeader("Origin").map(HttpHeader::value).orElse(""));

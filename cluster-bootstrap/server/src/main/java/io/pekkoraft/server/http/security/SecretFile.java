@@ -19,7 +19,9 @@ import java.util.regex.Pattern;
 public record SecretFile(Path path, String text) {
   private static final int MAX_BYTES = 4 << 20;
 
-  /** Matches a lower-case path, or a name with a common extension. A secret is unlikely to match. */
+  /**
+   * Matches a lower-case path, or a name with a common extension. A secret is unlikely to match.
+   */
   private static final Pattern LIKE_A_PATH =
       Pattern.compile(
           "(\\.{1,2}|~|/[a-z0-9._-]+)/[a-z0-9._/-]+|[\\w"
@@ -54,7 +56,10 @@ public record SecretFile(Path path, String text) {
     return new SecretFile(path, new String(bytes, UTF_8).replace("\ufeff", ""));
   }
 
-  /** Returns whether the path may be a secret that was given in place of a file name. Any text can be a token, so this is true unless the text looks like a path. */
+  /**
+   * Returns whether the path may be a secret that was given in place of a file name. Any text can
+   * be a token, so this is true unless the text looks like a path.
+   */
   private static boolean mayBeSecret(Path path) {
     Path parent = path.getParent();
     boolean isInDirectory = parent != null && parent.getNameCount() > 0 && Files.exists(parent);

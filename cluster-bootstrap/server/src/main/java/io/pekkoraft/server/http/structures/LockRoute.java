@@ -136,7 +136,10 @@ final class LockRoute {
   }
 
   /**
-   * A request for a permit. Its queue entry expires by log time, and the response reports the grant or the expiry. If {@code queue=} is longer than {@code wait=}, the response may be sent while the entry is still queued. The entry is never withdrawn, because a delayed withdrawal could revoke a later grant to the same owner.
+   * A request for a permit. Its queue entry expires by log time, and the response reports the grant
+   * or the expiry. If {@code queue=} is longer than {@code wait=}, the response may be sent while
+   * the entry is still queued. The entry is never withdrawn, because a delayed withdrawal could
+   * revoke a later grant to the same owner.
    */
   private final class Acquisition {
     private final StructureRequest asked;
@@ -169,7 +172,10 @@ final class LockRoute {
     }
 
     /**
-     * Builds the final response. With an idempotency key, the grant may be a stored answer to an earlier attempt. The client measures the time to live from this attempt, so the grant is renewed first. If it has ended, the request is rejected, or the client would work without the lock.
+     * Builds the final response. With an idempotency key, the grant may be a stored answer to an
+     * earlier attempt. The client measures the time to live from this attempt, so the grant is
+     * renewed first. If it has ended, the request is rejected, or the client would work without the
+     * lock.
      */
     private CompletionStage<HttpResponse> decided(Answer answer) {
       if (answer.status() != Status.HELD || !asked.once().isGiven()) {

@@ -62,13 +62,15 @@ final class StructureCalls {
         () -> ask(asked, command, timeout).thenApply(result -> response(result, response)));
   }
 
-  private static HttpResponse response(CallResult result, BiFunction<Answer, Long, HttpResponse> response) {
+  private static HttpResponse response(
+      CallResult result, BiFunction<Answer, Long, HttpResponse> response) {
     return result instanceof CallResult.Answered answered
         ? response.apply(answered.answer(), answered.index())
         : ((CallResult.Refused) result).why();
   }
 
-  CompletionStage<CallResult> ask(StructureRequest asked, Query query, ReadConsistency consistency) {
+  CompletionStage<CallResult> ask(
+      StructureRequest asked, Query query, ReadConsistency consistency) {
     return RequestMemory.of(asked.request())
         .read(asked.group(), Layout.query(query), consistency, timeout)
         .thenApplyAsync(
@@ -98,7 +100,9 @@ final class StructureCalls {
   }
 
   /**
-   * Acquires or renews a lock. An owner must not lose its lock because other clients fill the store. So a request that would be refused or delayed is first tried as a renewal, which needs neither room nor a catch-up check.
+   * Acquires or renews a lock. An owner must not lose its lock because other clients fill the
+   * store. So a request that would be refused or delayed is first tried as a renewal, which needs
+   * neither room nor a catch-up check.
    */
   private CompletionStage<CallResult> acquire(
       StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {

@@ -24,7 +24,10 @@ public final class StructureJson {
 
   private StructureJson() {}
 
-  /** Parses a body such as {@code {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}. */
+  /**
+   * Parses a body such as {@code
+   * {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}.
+   */
   public static Command.Update step(String prefix, ByteString body) {
     Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
     if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {

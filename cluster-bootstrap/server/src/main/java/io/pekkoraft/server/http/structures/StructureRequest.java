@@ -18,7 +18,10 @@ record StructureRequest(
     return request.method().name().equals(method);
   }
 
-  /** Returns whether the parameter is present, even with an empty value, such as from an unset script variable. */
+  /**
+   * Returns whether the parameter is present, even with an empty value, such as from an unset
+   * script variable.
+   */
   boolean has(String name) {
     return request.getUri().query().get(name).isPresent();
   }

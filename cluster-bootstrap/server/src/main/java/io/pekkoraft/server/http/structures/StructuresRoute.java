@@ -21,8 +21,8 @@ import org.apache.pekko.util.ByteString;
  *       it is absent), {@code ?ttl=30s}
  *   <li>{@code GET /map/MAP}: a page of keys; {@code ?prefix=}, {@code ?after=KEY}
  *   <li>{@code POST /map/MAP}: an atomic update of several keys
- *   <li>{@code GET /watch/MAP}: a stream of changes, one per line; {@code ?prefix=}, {@code ?cursor=}
- *       or {@code ?after=REVISION}
+ *   <li>{@code GET /watch/MAP}: a stream of changes, one per line; {@code ?prefix=}, {@code
+ *       ?cursor=} or {@code ?after=REVISION}
  *   <li>{@code GET}, {@code POST /counters/NAME?add=}
  *   <li>{@code GET}, {@code POST}, {@code DELETE /locks/NAME?owner=}; {@code POST} with {@code
  *       ttl=}, {@code wait=}, {@code permits=}; {@code DELETE} with {@code token=}

@@ -13,7 +13,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /**
  * Keeps lock tokens above those of earlier epochs when a lock request carries no timestamp.
  *
- * <p>A token is never lower than the wall-clock timestamp in its command, so tokens keep growing after a restore. A request with an {@code Idempotency-Key} cannot carry a timestamp, because its retry must be the identical command. All locks share one token counter, so this node raises that counter once per epoch, by briefly acquiring a dummy lock with the current timestamp.
+ * <p>A token is never lower than the wall-clock timestamp in its command, so tokens keep growing
+ * after a restore. A request with an {@code Idempotency-Key} cannot carry a timestamp, because its
+ * retry must be the identical command. All locks share one token counter, so this node raises that
+ * counter once per epoch, by briefly acquiring a dummy lock with the current timestamp.
  */
 final class TokenFloor {
   private static final String NAME = "pekko-raft/token-floor";
@@ -36,7 +39,8 @@ final class TokenFloor {
         .propose(Layout.command(acquire), timeout)
         .thenApply(
             outcome -> {
-              if (StructureCalls.resultOf(outcome) instanceof StructureCalls.CallResult.Refused refused) {
+              if (StructureCalls.resultOf(outcome)
+                  instanceof StructureCalls.CallResult.Refused refused) {
                 return Optional.of(refused.why());
               }
               raisedInEpoch = epoch;

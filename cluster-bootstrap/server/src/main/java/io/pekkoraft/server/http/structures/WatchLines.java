@@ -22,7 +22,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response body of a watch: a line of JSON for each change, and a last line that says why the watch ended. Every line has a cursor from which the client can resume.
+ * The response body of a watch: a line of JSON for each change, and a last line that says why the
+ * watch ended. Every line has a cursor from which the client can resume.
  */
 final class WatchLines {
   /** An idle watch sends a line at this interval, because proxies close silent connections. */
@@ -42,7 +43,10 @@ final class WatchLines {
     this.time = time;
   }
 
-  /** Returns the lines after the cursor. Further changes are read only when the client has consumed the previous ones. */
+  /**
+   * Returns the lines after the cursor. Further changes are read only when the client has consumed
+   * the previous ones.
+   */
   Source<ByteString, NotUsed> from(LineCursor cursor) {
     return Source.unfoldAsync(new Position(cursor, time.monotonicNanos(), false), this::next)
         .mapConcat(pieces -> pieces);

@@ -19,7 +19,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Starts a watch of a map, unless this node is stale or the requested changes are no longer retained. */
+/**
+ * Starts a watch of a map, unless this node is stale or the requested changes are no longer
+ * retained.
+ */
 final class WatchRoute {
   private static final ContentType.WithFixedCharset JSON_LINES =
       ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));
