@@ -18,33 +18,31 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Puts mutants to their trials. Whatever fails with a mutant has to pass without it. */
+/** Runs the trials of mutants. A run that fails with a mutant must pass without the mutant. */
 final class Hunt {
   private final MutantCompiler compiler =
       new MutantCompiler(System.getProperty("java.class.path", ""));
-  private final List<Path> more = Modules.all("target/test-classes");
-  private final MutantLoader unchanged = new MutantLoader(Map.of(), more);
+  private final List<Path> testClasses = Modules.all("target/test-classes");
+  private final MutantLoader unchanged = new MutantLoader(Map.of(), testClasses);
   private final Set<String> passedUnchanged = new HashSet<>();
 
   /**
-   * @param seed that noticed it
+   * @param seed the seed that found the mutant
    * @param tried how many seeds were tried, this one included
-   * @param by the invariant that was violated, or what was thrown
+   * @param by the violated invariant, the exception, or the test that failed
    */
   record Catch(long seed, int tried, String by) {}
 
-  /**
-   * A loader of all classes of this project, in which those that the mutant changes are changed.
-   */
+  /** Returns a loader of this project's classes with the mutant applied. */
   private MutantLoader loader(Mutant mutant) throws IOException {
-    return new MutantLoader(compiler.compile(mutant), more);
+    return new MutantLoader(compiler.compile(mutant), testClasses);
   }
 
   /**
-   * Hunts these mutants on {@code raft.threads} threads, and returns the catches in their order.
+   * Runs the mutants on {@code raft.threads} threads, and returns the results in the same order.
    *
    * @param onCatch is called on those threads, as soon as a mutant is caught
-   * @throws AssertionError after all have run, with each one that was not caught or could not run
+   * @throws AssertionError after all mutants have run, if any was not caught or could not run
    */
   List<Catch> catchAll(
       List<Mutant> mutants, Function<Mutant, List<Long>> seeds, BiConsumer<Mutant, Catch> onCatch)
@@ -94,8 +92,8 @@ final class Hunt {
   /**
    * Tries seeds in order, or the tests that the mutant names.
    *
-   * @return null if none of them notices anything
-   * @throws AssertionError if the one that does also fails without the mutant
+   * @return null if no run fails
+   * @throws AssertionError if the failing run also fails without the mutant
    */
   @Nullable Catch hunt(Mutant mutant, List<Long> seeds) throws IOException {
     if (mutant.trial() == Trial.TESTS) {
@@ -120,7 +118,7 @@ final class Hunt {
     return null;
   }
 
-  /** As if each were a seed. */
+  /** Runs the mutant's tests. The position of the failing test is reported as the seed. */
   private @Nullable Catch byTests(Mutant mutant) throws IOException {
     ClassLoader changed = loader(mutant);
     int tried = 0;
@@ -135,7 +133,7 @@ final class Hunt {
   }
 
   /**
-   * Makes each such run once, and one at a time, because they share their classes.
+   * Checks that a run passes without the mutant. These runs share their classes, so only one executes at a time. A run that has passed is not repeated.
    *
    * @param failure runs the unchanged code, and returns null if that passes
    */

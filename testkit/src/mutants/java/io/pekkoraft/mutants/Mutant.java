@@ -11,20 +11,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One bug, as the lines of production source that it changes. Read from a file whose first line
- * says what is wrong; then come {@code key: value} lines, and behind each {@code file:} the changed
- * places, parted by empty lines, as in a diff: removed lines after a minus, added ones after a
- * plus, and lines after a blank that only say where.
+ * A bug, described as a patch of the production source. The first line of a mutant's file is its title, and {@code key: value} lines follow. Each {@code file:} line is followed by hunks, which are separated by empty lines. As in a diff, removed lines start with a minus, added lines with a plus, and context lines with a space.
  *
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
  * @param origin where such a bug is described or was seen
  * @param violates the exact titles of invariants, separated by commas. If there are any, no other
  *     failure counts. A line {@code breaks:} is only a note for the reader
- * @param trial which runs must notice it
+ * @param trial the kind of run that must find the bug
  * @param features for {@link Trial#PRODUCT}: the features, faults and operations of its runs
- * @param tests the searches that must notice it, each as {@code package.Class#method}
- * @param edits by production file, whose path begins below {@code src/main/java} of any module
+ * @param tests the searches that must find the bug, each as {@code package.Class#method}
+ * @param edits the hunks for each file, keyed by its path relative to {@code src/main/java}
  */
 record Mutant(
     String id,
@@ -39,14 +36,14 @@ record Mutant(
   static final Path DIRECTORY = Path.of("src/test/resources/mutants");
 
   /**
-   * One changed place.
+   * One hunk of the patch.
    *
-   * @param before the lines as they are in the source, together and only once
-   * @param after what stands there instead
+   * @param before consecutive lines that occur exactly once in the source
+   * @param after the replacement
    */
   record Edit(List<String> before, List<String> after) {}
 
-  /** The same mutant, put to another trial. */
+  /** Returns a copy with another trial. */
   Mutant on(Trial other) {
     return new Mutant(id, title, origin, violates, other, features, tests, edits);
   }
@@ -101,15 +98,15 @@ record Mutant(
     return new Mutant(
         id,
         lines.get(0).strip(),
-        need(id, keys, "origin"),
+        required(id, keys, "origin"),
         list(keys.getOrDefault("violates", "")),
-        Trial.named(need(id, keys, "trial")),
+        Trial.named(required(id, keys, "trial")),
         keys.getOrDefault("features", ""),
         list(keys.getOrDefault("tests", "")),
         edits);
   }
 
-  /** The parts of a value that are separated by commas. */
+  /** Splits a comma-separated value. */
   private static List<String> list(String value) {
     return Arrays.stream(value.split(",", -1))
         .map(String::strip)
@@ -117,7 +114,7 @@ record Mutant(
         .toList();
   }
 
-  private static String need(String id, Map<String, String> keys, String key) {
+  private static String required(String id, Map<String, String> keys, String key) {
     String value = keys.get(key);
     if (value == null) {
       throw new IllegalArgumentException(id + " has no line " + key + ":");
@@ -126,10 +123,9 @@ record Mutant(
   }
 
   /**
-   * The changed sources, by file.
+   * Returns the patched source of each file.
    *
-   * @throws AssertionError if a place is not there exactly once: the source has changed, and the
-   *     mutant has to follow it
+   * @throws AssertionError if a hunk does not match exactly once, which means that the mutant is outdated
    */
   Map<String, String> sources() throws IOException {
     Map<String, String> sources = new LinkedHashMap<>();

@@ -17,11 +17,11 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Compiles the changed sources of a mutant, in memory, against all other classes as they are. */
+/** Compiles the patched sources of a mutant in memory, against the unchanged classes. */
 final class MutantCompiler {
   private final String classPath;
 
-  /** Kept open, as it would read the whole class path again for each mutant. Not thread-safe. */
+  /** Reused, because a new file manager reads the whole class path again. Not thread-safe. */
   private final JavaFileManager files;
 
   MutantCompiler(String classPath) {

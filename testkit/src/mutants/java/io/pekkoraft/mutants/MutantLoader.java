@@ -12,15 +12,13 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads this project's classes once more, apart from all others, and some of them changed. So a
- * mutant runs beside the real code and beside other mutants, and the production code needs no seam
- * for it.
+ * Loads an isolated copy of this project's classes, some of them patched. A mutant can therefore share a JVM with the real code and with other mutants, and the production code needs no hooks.
  */
 final class MutantLoader extends ClassLoader {
   private static final String OWN = "io.pekkoraft.";
 
   private final Map<String, byte[]> changed;
-  private final List<Path> more;
+  private final List<Path> extraDirectories;
 
   static {
     registerAsParallelCapable();
@@ -28,16 +26,16 @@ final class MutantLoader extends ClassLoader {
 
   /**
    * @param changed classes by name, in place of those on the class path
-   * @param more directories of classes that may be missing on the class path
+   * @param extraDirectories directories of classes that may be missing on the class path
    */
-  MutantLoader(Map<String, byte[]> changed, List<Path> more) {
+  MutantLoader(Map<String, byte[]> changed, List<Path> extraDirectories) {
     super(MutantLoader.class.getClassLoader());
     this.changed = changed;
-    this.more = more;
+    this.extraDirectories = extraDirectories;
   }
 
-  /** The trial, of classes of this loader alone. */
-  @SuppressWarnings("unchecked") // as Trial says
+  /** Instantiates the mutant's trial from this loader's classes. */
+  @SuppressWarnings("unchecked") // every trial is such a function, see Trial
   LongFunction<@Nullable String> newTrial(Mutant mutant) {
     try {
       Class<?> type = loadClass(mutant.trial().className());
@@ -78,7 +76,7 @@ final class MutantLoader extends ClassLoader {
       if (in != null) {
         return in.readAllBytes();
       }
-      for (Path directory : more) {
+      for (Path directory : extraDirectories) {
         Path path = directory.resolve(file);
         if (Files.exists(path)) {
           return Files.readAllBytes(path);

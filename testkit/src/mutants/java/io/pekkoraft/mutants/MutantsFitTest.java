@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each mutant of this module still fits the sources. This test compiles and runs none of them. */
+/** Checks that each mutant of this module still applies, without compiling or running it. */
 class MutantsFitTest {
   private interface Check {
-    void look(Mutant mutant) throws IOException;
+    void verify(Mutant mutant) throws IOException;
   }
 
   @Test
-  void each_fits_the_source() throws IOException {
+  void each_mutant_applies_to_the_source() throws IOException {
     assertThat(misfits(Mutant::sources)).isEmpty();
   }
 
   @Test
-  void each_names_only_tests_that_exist() throws IOException {
+  void each_mutant_names_only_tests_that_exist() throws IOException {
     assertThat(misfits(MutantsFitTest::requireTests)).isEmpty();
   }
 
@@ -35,7 +35,7 @@ class MutantsFitTest {
     List<String> misfits = new ArrayList<>();
     for (Mutant mutant : mutants) {
       try {
-        check.look(mutant);
+        check.verify(mutant);
       } catch (AssertionError misfit) {
         misfits.add(mutant.id() + ": " + misfit.getMessage());
       }

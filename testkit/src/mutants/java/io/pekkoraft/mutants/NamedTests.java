@@ -17,13 +17,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs tests of this module and of those below it by name, with the classes of a given loader. */
+/** Runs tests of this module and its dependencies by name, in a given class loader. */
 final class NamedTests {
   private NamedTests() {}
 
   /**
    * @param test as {@code package.Class#method}
-   * @return what failed first, or null if all passed
+   * @return the first failure, or null if the test passed
    * @throws AssertionError if there is no such test, or it was not run
    */
   static @Nullable String failure(ClassLoader loader, String test) {
@@ -67,8 +67,8 @@ final class NamedTests {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(
-        loader); // by which Pekko finds classes that its configuration names
+    // Pekko loads the classes in its configuration through the context class loader.
+    thread.setContextClassLoader(loader);
     try {
       LauncherFactory.create().execute(request, listener);
     } finally {

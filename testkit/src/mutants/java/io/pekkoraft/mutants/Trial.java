@@ -4,17 +4,16 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * The random runs that a mutant can be put to. Each is a class with a public constructor that is a
- * {@code LongFunction<String>}: it runs a seed, and returns what it noticed, or null.
+ * The random tests that can be run against a mutant. Each names a class that has a public constructor and implements {@code LongFunction<String>}. The function runs one seed, and returns a description of the failure, or null if the run passes.
  */
 enum Trial {
   /** A whole group of production roles on virtual time, under faults. */
   SWARM("io.pekkoraft.testkit.SwarmTrial"),
 
-  /** The same; what fails is shrunk. */
+  /** Like {@link #SWARM}, but also shrinks a failing run. */
   SHRINK("io.pekkoraft.testkit.ShrinkTrial"),
 
-  /** A member that is two processes, or runs on an older copy of its disk. */
+  /** A member runs in two processes at once, or starts from an old copy of its disk. */
   IDENTITY("io.pekkoraft.testkit.IdentityTrial"),
 
   /** Node leases and expulsions on a simulated group. */
@@ -23,7 +22,7 @@ enum Trial {
   /** Whole actor systems on virtual time, under faults, down to the bytes on their disks. */
   FULLSTACK("io.pekkoraft.testkit.fullstack.FullStackTrial"),
 
-  /** The same; what fails is made smaller. */
+  /** Like {@link #FULLSTACK}, but also shrinks a failing run. */
   SHRINK_FULLSTACK("io.pekkoraft.testkit.fullstack.FullStackShrinkTrial"),
 
   /** Processes that share maps and locks, and clients without a member, under faults. */
@@ -51,7 +50,7 @@ enum Trial {
         .orElseThrow(() -> new IllegalArgumentException("no trial " + name));
   }
 
-  /** The limit of a search. It is several times what the trial's rarest mutant usually needs. */
+  /** Returns the last seed to try: several times as many as the hardest mutant usually needs. */
   int lastSeed() {
     return switch (this) {
       case CRASH -> 20;

@@ -1,6 +1,5 @@
 /**
- * Known bugs, put back into the production code one at a time: the random runs must notice each of
- * them soon, or they would not notice it in the code either. Start with {@link
+ * Puts known bugs into the production code, one at a time, and checks that the random tests find each of them quickly. Start with {@link
  * io.pekkoraft.mutants.MutantsTest}; docs/internals/simulation.md says how to write one.
  *
  * <p>These sources are compiled with the tests of both testkit and system-tests. Each module runs

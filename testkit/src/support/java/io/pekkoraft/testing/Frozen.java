@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 
 /** A process that is stopped by SIGSTOP until this is closed. */
 public final class Frozen implements AutoCloseable {
-  // The shell lets the process go on when its input ends, and so also if this JVM is killed.
+  // The shell resumes the process when the shell's input closes, even if this JVM is killed.
   private static final String SCRIPT =
       "trap '' PIPE INT TERM HUP; kill -STOP $0 && echo stopped; read line; kill -CONT $0";
 

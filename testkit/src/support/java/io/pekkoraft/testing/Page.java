@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A page of the documentation. Tests take from it what its readers copy.
+ * A page of the documentation, from which tests extract examples and commands.
  *
- * @param name below the project's directory
+ * @param name the path relative to the project's root
  */
 public record Page(String name, String text) {
   private static final Path PROJECT = Checkout.ROOT;
@@ -21,7 +21,7 @@ public record Page(String name, String text) {
     return new Page(name, Files.readString(PROJECT.resolve(name)));
   }
 
-  /** All but the history, which names what is gone. */
+  /** Returns all pages except the changelog, which mentions things that no longer exist. */
   public static List<Page> all() throws IOException {
     List<Page> pages = new ArrayList<>();
     try (Stream<Path> top = Files.list(PROJECT);
@@ -38,9 +38,9 @@ public record Page(String name, String text) {
   }
 
   /**
-   * What stands between fences.
+   * Returns the contents of the fenced code blocks in a language.
    *
-   * @param language as behind the first fence; may be empty
+   * @param language the word after the opening fence; may be empty
    */
   public List<String> blocks(String language) {
     return BLOCK
@@ -51,7 +51,7 @@ public record Page(String name, String text) {
         .toList();
   }
 
-  /** All that a pattern finds, or its first group if it has one. */
+  /** Returns each match of a pattern, or the match's first group if there is one. */
   public List<String> find(String pattern) {
     return Pattern.compile(pattern)
         .matcher(text)

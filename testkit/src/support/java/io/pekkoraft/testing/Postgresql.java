@@ -26,7 +26,7 @@ public final class Postgresql implements AutoCloseable {
 
   private final Path programs;
   private final Path data;
-  private final List<String> around;
+  private final List<String> wrapper;
   private final int port;
   private final List<Path> started = new ArrayList<>();
 
@@ -38,10 +38,10 @@ public final class Postgresql implements AutoCloseable {
   /**
    * Starts the server in a network namespace, and lets it trust the address's subnet.
    *
-   * @param around what runs a command there, such as {@code ip netns exec NAME}
+   * @param wrapper the prefix that runs a command there, such as {@code ip netns exec NAME}
    */
-  public Postgresql(Path temporary, List<String> around, String host) throws IOException {
-    this.around = around;
+  public Postgresql(Path temporary, List<String> wrapper, String host) throws IOException {
+    this.wrapper = wrapper;
     programs = newestPrograms();
     data = createDirectory(temporary.resolve(PRIMARY));
     if (IS_ROOT) {
@@ -130,7 +130,7 @@ public final class Postgresql implements AutoCloseable {
     if (IS_ROOT) {
       program.under(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
     }
-    program.under(around).output();
+    program.under(wrapper).output();
   }
 
   private static Path newestPrograms() throws IOException {

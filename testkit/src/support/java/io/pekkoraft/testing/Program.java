@@ -70,7 +70,7 @@ public final class Program {
     return this;
   }
 
-  /** Puts a command in front that runs this one, such as {@code ip netns exec NAME}. */
+  /** Prefixes the command with a wrapper, such as {@code ip netns exec NAME}. */
   public Program under(List<String> wrapper) {
     builder.command().addAll(0, wrapper);
     return this;

@@ -21,8 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that a {@link Program} has started. It is killed, with the processes that it has
- * started, when this is closed or at the latest when this JVM exits.
+ * A process started by a {@link Program}. The process and its descendants are killed on {@link #close}, or at the latest when this JVM exits.
  */
 public final class RunningProgram implements AutoCloseable {
 
@@ -32,7 +31,7 @@ public final class RunningProgram implements AutoCloseable {
   private final PrintWriter input;
   private final CompletableFuture<Void> endOfOutput = new CompletableFuture<>();
 
-  /** Also the lock for itself and for {@link #taken}. */
+  /** The output so far. Its monitor guards the list and {@link #taken}. */
   private final List<String> lines = new ArrayList<>();
 
   private int taken;
@@ -61,7 +60,7 @@ public final class RunningProgram implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(hook);
       var unused = process.onExit().thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
     } catch (IllegalStateException exiting) {
-      // Another shutdown hook has started it to clean up, and waits for its end.
+      // The JVM is exiting. A shutdown hook started this process to clean up, and waits for it.
     }
   }
 
@@ -95,7 +94,7 @@ public final class RunningProgram implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Writes a line to its standard input. Nothing happens if it has ended. */
+  /** Writes a line to standard input. Does nothing if the process has exited. */
   public void tell(String line) {
     input.println(line);
   }
@@ -104,7 +103,7 @@ public final class RunningProgram implements AutoCloseable {
     input.close();
   }
 
-  /** The lines that it has written so far, without a line break after the last one. */
+  /** Returns the output so far, without a trailing line break. */
   public String output() {
     if (log != null) {
       try {
@@ -118,7 +117,7 @@ public final class RunningProgram implements AutoCloseable {
     }
   }
 
-  /** Waits until the output contains the text. Fails as soon as the process has ended without. */
+  /** Waits until the output contains the text. Fails if the process exits first. */
   public void awaitOutput(String text) {
     Waiting.until(
         command + " writes '" + text + "'",
@@ -165,7 +164,7 @@ public final class RunningProgram implements AutoCloseable {
     return process.onExit();
   }
 
-  /** Waits for its end and the last of its output, and returns the exit code. */
+  /** Waits until the process has exited and its output is read, and returns the exit code. */
   public int awaitEnd() {
     return awaitEnd(Waiting.PATIENCE);
   }
@@ -177,7 +176,7 @@ public final class RunningProgram implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Waits for its end and the last of its output, and says whether it has ended in time. */
+  /** Waits until the process has exited and its output is read. Returns false on timeout. */
   public boolean endsWithin(Duration patience) {
     try {
       if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -187,7 +186,7 @@ public final class RunningProgram implements AutoCloseable {
     } catch (InterruptedException e) {
       throw interrupted();
     } catch (TimeoutException | ExecutionException stillOpen) {
-      // A process that it has left behind holds the output open.
+      // A surviving child process holds the output open.
     }
     return true;
   }
@@ -202,12 +201,12 @@ public final class RunningProgram implements AutoCloseable {
     process.toHandle().destroyForcibly();
   }
 
-  /** Stops it with SIGSTOP until the result is closed. */
+  /** Suspends the process with SIGSTOP until the result is closed. */
   public Frozen freeze() {
     return Frozen.of(pid());
   }
 
-  /** Kills it and the processes that it has started, and waits for its end. */
+  /** Kills the process and its descendants, and waits for the process to exit. */
   @Override
   public void close() {
     killTree(process);

@@ -10,11 +10,10 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Waiting in real time. Conditions are checked on the calling thread, at once and then every 20 ms.
- * An exception of a condition ends the wait.
+ * Waits in real time. Conditions are checked on the calling thread, at once and then every 20 ms. If a condition throws, the wait ends.
  */
 public final class Waiting {
-  /** How long a wait lasts unless the test says otherwise. Only a failure takes so long. */
+  /** The default timeout. Only a failing test waits this long. */
   public static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private Waiting() {}
@@ -45,7 +44,7 @@ public final class Waiting {
     }
   }
 
-  /** Waits for a condition that need not come true, and says whether it did. */
+  /** Waits for a condition, and returns false on timeout. */
   public static boolean within(Duration patience, Callable<Boolean> condition) {
     return within(await("a condition").atMost(patience), condition);
   }
@@ -60,7 +59,7 @@ public final class Waiting {
     }
   }
 
-  /** Waits for a value that need not come. The result is empty if it did not come in time. */
+  /** Waits for a value, and returns an empty result on timeout. */
   public static <T> Optional<T> find(ConditionFactory wait, Callable<Optional<T>> value) {
     try {
       return wait.until(value, Optional::isPresent);
@@ -79,8 +78,7 @@ public final class Waiting {
   }
 
   /**
-   * Lets time pass on purpose, for the length of a fault or the pace of a load. Never use it to
-   * wait for something to happen. It returns early if the thread is interrupted, and leaves it so.
+   * Sleeps, to set the length of a fault or the pace of a load. Never use it to wait for something to happen. Returns early on an interrupt, and keeps the interrupt flag set.
    */
   public static void letPass(Duration time) {
     letPassUntil(System.nanoTime() + time.toNanos());

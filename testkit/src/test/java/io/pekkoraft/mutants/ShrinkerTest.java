@@ -13,14 +13,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failure is shrunk by itself to what a person can read, and fails in the same way then. */
+/** A failing run is shrunk to a readable size, and still fails in the same way. */
 @ExtendWith(QuietLog.class)
 @Tag("mutants")
 class ShrinkerTest {
   private static final int FEW_EVENTS = 200;
   private static final long FEW_MILLIS = 5_000;
 
-  /** What a trial says of what it has found and shrunk. */
+  /** Finds and shrinks a run that fails with the mutant, and returns the fields of the report. */
   private static List<String> shrunk(String id, Trial trial, int seeds) throws IOException {
     Mutant mutant =
         Mutant.all().stream().filter(known -> known.id().equals(id)).findFirst().orElseThrow();
@@ -37,21 +37,21 @@ class ShrinkerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"M01", "X21", "X43"})
-  void what_a_mutant_breaks_is_shrunk_and_still_broken(String id) throws IOException {
+  void a_failing_run_is_shrunk_and_still_fails(String id) throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK, 50);
     assertThat(Long.parseLong(fields.get(1))).as("events").isLessThanOrEqualTo(FEW_EVENTS);
     assertThat(fields.get(2)).as("run again from its line").isEqualTo(fields.get(0));
   }
 
   /**
-   * Some dozen runs of the whole stack each, so only on demand: {@code
+   * Each case takes dozens of full-stack runs, so this test runs only with {@code
    * -Draft.fullstack.shrink=true}.
    */
   @ParameterizedTest
   @ValueSource(strings = {"F16", "F17", "F19"})
-  @Timeout(600) // seconds, unless the machine is busy
+  @Timeout(600) // generous, for a busy machine
   @EnabledIfSystemProperty(named = "raft.fullstack.shrink", matches = "true")
-  void what_a_mutant_breaks_in_the_whole_stack_is_made_smaller_and_still_broken(String id)
+  void a_failing_full_stack_run_is_shrunk_and_still_fails(String id)
       throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK_FULLSTACK, 20);
     String millis = fields.get(2).replaceAll(".*,millis=(\\d+),.*", "$1");

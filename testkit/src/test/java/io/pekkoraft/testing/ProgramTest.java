@@ -22,7 +22,7 @@ class ProgramTest {
     return Program.of("sh", "-c", script);
   }
 
-  /** The letter by which Linux gives the state of a process, or X if there is no such process. */
+  /** Returns the Linux state code of a process, or X if there is no such process. */
   private static String state(long pid) {
     Program.Ended stat = Program.of("cat", "/proc/" + pid + "/stat").run();
     return stat.exitCode() == 0 ? stat.output().split(" ", -1)[2] : "X";
@@ -74,7 +74,7 @@ class ProgramTest {
   }
 
   @Test
-  void closing_also_kills_what_the_process_has_started() {
+  void closing_also_kills_child_processes() {
     long child;
     try (RunningProgram parent = shell("sleep 600 & echo $!; wait").start()) {
       child = Long.parseLong(parent.nextLine().orElseThrow());

@@ -51,7 +51,7 @@ class TestSourcesTest {
         "TimeUnit.MILLISECONDS.sleep(1)",
         "import static org.awaitility.Awaitility.await;"
       })
-  void each_way_is_recognized(String line) {
+  void each_forbidden_call_is_recognized(String line) {
     assertThat(line).containsPattern(FORBIDDEN);
   }
 

@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An application's own state machine on simulated members: I5, I16 and I27 hold for it too. */
+/** The simulator checks the invariants I5, I16 and I27 on an application's state machine. */
 @Tag("slow")
 class ApplicationStateTest {
-  /** So little of the log is kept that snapshots are taken. */
+  /** The log limits are small, so that snapshots are taken. */
   private static final NodeSettings SETTINGS =
       new NodeSettings(
           Duration.ofMillis(100),
@@ -44,7 +44,7 @@ class ApplicationStateTest {
           4096,
           128);
 
-  /** Counts bytes of commands, from wherever it is told to begin. */
+  /** Sums the lengths of the commands. */
   private static class Total implements StateMachine {
     long total;
 
@@ -97,7 +97,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void a_result_that_differs_is_told_with_the_command_and_both_results() {
+  void differing_results_are_reported_with_the_command_and_both_results() {
     int[] instances = new int[1];
     assertThatThrownBy(
             () ->
@@ -123,7 +123,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void a_state_that_differs_behind_equal_results_is_told() {
+  void differing_states_are_reported_even_if_the_results_are_equal() {
     int[] instances = new int[1];
     assertThatThrownBy(
             () ->
@@ -149,7 +149,7 @@ class ApplicationStateTest {
         .hasMessageContaining("the state of ");
   }
 
-  private static void names(Supplier<StateMachine> machines, int commands, String headline) {
+  private static void assertReports(Supplier<StateMachine> machines, int commands, String headline) {
     assertThatThrownBy(() -> run(machines, commands))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageStartingWith(headline)
@@ -159,7 +159,7 @@ class ApplicationStateTest {
         .hasMessage("no such account");
   }
 
-  /** Whose snapshots forget how many commands there were. */
+  /** A faulty state machine that omits the command count from its snapshots. */
   private static class Forgetful extends Total {
     private long count;
 
@@ -171,9 +171,9 @@ class ApplicationStateTest {
   }
 
   @Test
-  void what_a_snapshot_forgot_is_told_with_the_snapshot_that_the_life_began_with() {
+  void an_incomplete_snapshot_is_reported_with_its_index_after_a_restart() {
     Simulator simulation = run(Forgetful::new, 500);
-    SimulatedMember node = simulation.node(NodeId.of("b")); // the leader: first at each index
+    SimulatedMember node = simulation.node(NodeId.of("b")); // the leader, which applies first
     long snapshot = node.disk().snapshotIndex();
     node.crash();
     node.start();
@@ -189,7 +189,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void what_a_restore_left_behind_is_told_with_what_had_been_applied_before() {
+  void a_restore_that_keeps_old_state_is_reported_with_the_previously_applied_index() {
     Simulator simulation =
         run(
             () ->
@@ -218,7 +218,7 @@ class ApplicationStateTest {
         .containsPattern("c  \\* restored the snapshot of \\d+ over what it had applied up to 11");
   }
 
-  /** Who has taken a seat; a command takes one or gives it back. */
+  /** The set of taken seats. A command takes a seat or releases it. */
   private static final class Seats implements StateMachine {
     private final Set<String> taken = new TreeSet<>();
 
@@ -236,7 +236,7 @@ class ApplicationStateTest {
       out.write(String.join(" ", taken).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The mistake: what is there is not cleared. */
+    /** Deliberately faulty: does not clear the existing state. */
     @Override
     public void restore(InputStream in) throws IOException {
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -260,8 +260,8 @@ class ApplicationStateTest {
   }
 
   @Test
-  void an_exception_of_apply_stops_its_member_and_the_run_and_is_named() {
-    names(
+  void an_exception_in_apply_fails_the_run_and_is_reported() {
+    assertReports(
         () ->
             new Total() {
               @Override
@@ -275,8 +275,8 @@ class ApplicationStateTest {
   }
 
   @Test
-  void an_exception_of_write_snapshot_is_named_also_where_states_are_compared() {
-    names(
+  void an_exception_in_write_snapshot_during_a_state_comparison_is_reported() {
+    assertReports(
         () ->
             new Total() {
               @Override
@@ -293,7 +293,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void an_exception_of_restore_is_named_with_the_snapshot() {
+  void an_exception_in_restore_is_reported_with_the_snapshot_index() {
     Simulator simulation =
         run(
             () ->

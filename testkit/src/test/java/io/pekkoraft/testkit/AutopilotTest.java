@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What leaders do with the members by themselves, on the production roles. */
+/** Tests a leader's automatic membership changes and leadership transfers. */
 @Tag("slow")
 class AutopilotTest {
-  private static final long GONE = 20_000;
-  private static final long STEADY = 10_000;
+  private static final long ABSENCE_MILLIS = 20_000;
+  private static final long STEADY_MILLIS = 10_000;
 
   private static Cluster cluster(AutopilotSettings autopilot) {
     return Cluster.of(3, RaftTestKit.SETTINGS.with(autopilot), 1);
@@ -24,12 +24,12 @@ class AutopilotTest {
 
   private static AutopilotSettings replacing() {
     return new AutopilotSettings(
-        Duration.ofMillis(GONE), null, 3, Duration.ZERO, List.of(), Duration.ZERO, true);
+        Duration.ofMillis(ABSENCE_MILLIS), null, 3, Duration.ZERO, List.of(), Duration.ZERO, true);
   }
 
   private static AutopilotSettings removing() {
     return new AutopilotSettings(
-        null, Duration.ofMillis(GONE), 3, Duration.ZERO, List.of(), Duration.ZERO);
+        null, Duration.ofMillis(ABSENCE_MILLIS), 3, Duration.ZERO, List.of(), Duration.ZERO);
   }
 
   private static AutopilotSettings preferring(String... names) {
@@ -39,10 +39,10 @@ class AutopilotTest {
         3,
         Duration.ZERO,
         Stream.of(names).map(NodeId::of).toList(),
-        Duration.ofMillis(STEADY));
+        Duration.ofMillis(STEADY_MILLIS));
   }
 
-  /** With d, which learns. */
+  /** Adds d as a learner, and returns the leader. */
   private static String awaitStandby(Cluster cluster) {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
@@ -60,13 +60,13 @@ class AutopilotTest {
   }
 
   @Test
-  void a_member_that_is_gone_is_replaced_by_the_standby_and_is_the_next_one() {
+  void an_absent_voter_is_replaced_by_the_standby_and_becomes_a_standby_itself() {
     Cluster cluster = cluster(replacing());
     String leader = awaitStandby(cluster);
     Configuration before = cluster.configuration();
     String gone = cluster.others(leader, "d").get(0);
     cluster.crash(gone);
-    cluster.elapse(GONE - 1_000);
+    cluster.elapse(ABSENCE_MILLIS - 1_000);
     assertThat(cluster.configuration()).isEqualTo(before);
     cluster.elapse(4_000);
     assertThat(cluster.configuration().learners())
@@ -83,17 +83,17 @@ class AutopilotTest {
     cluster.awaitConverged();
     cluster.elapse(3_000);
     cluster.crash("d");
-    cluster.elapse(GONE + 3_000);
+    cluster.elapse(ABSENCE_MILLIS + 3_000);
     assertThat(cluster.configuration().isVoter(NodeId.of(gone))).isTrue();
   }
 
   @Test
-  void a_standby_votes_when_too_few_have_voted_for_as_long_as_a_member_may_be_gone() {
+  void a_standby_is_promoted_after_a_delay_if_there_are_too_few_voters() {
     Cluster cluster = cluster(replacing());
     String leader = awaitStandby(cluster);
     String staying = cluster.others(leader, "d").get(0);
     cluster.awaitChanged(cluster.changeMembers(leader, List.of(leader, staying), List.of("d")));
-    cluster.elapse(GONE - 1_000);
+    cluster.elapse(ABSENCE_MILLIS - 1_000);
     assertThat(cluster.configuration().voters()).hasSize(2);
     assertThat(cluster.status(leader).autopilot()).contains("2 vote and 3 are wanted");
     cluster.elapse(3_000);
@@ -101,14 +101,14 @@ class AutopilotTest {
   }
 
   @Test
-  void a_voter_becomes_a_standby_when_too_many_have_voted_for_as_long() {
+  void a_voter_is_demoted_after_a_delay_if_there_are_too_many_voters() {
     Cluster cluster = cluster(replacing());
     String leader = awaitStandby(cluster);
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
-    cluster.elapse(GONE / 2);
+    cluster.elapse(ABSENCE_MILLIS / 2);
     String silent = cluster.others(leader).get(0);
     cluster.crash(silent);
-    cluster.elapse(GONE / 2 - 1_000);
+    cluster.elapse(ABSENCE_MILLIS / 2 - 1_000);
     assertThat(cluster.configuration().voters()).hasSize(4);
     cluster.elapse(3_000);
     assertThat(cluster.configuration().voters()).hasSize(3);
@@ -118,11 +118,11 @@ class AutopilotTest {
   }
 
   @Test
-  void the_number_of_voters_is_left_alone_without_replace_after() {
+  void the_number_of_voters_is_left_alone_if_replacement_is_disabled() {
     Cluster cluster = cluster(removing());
     String leader = awaitStandby(cluster);
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
-    cluster.elapse(3 * GONE);
+    cluster.elapse(3 * ABSENCE_MILLIS);
     assertThat(cluster.configuration().voters()).hasSize(4);
   }
 
@@ -134,7 +134,7 @@ class AutopilotTest {
     String other = cluster.others(leader, "d").get(0);
     for (int i = 0; i < 5; i++) {
       cluster.crash(other);
-      cluster.elapse(GONE - 2_000);
+      cluster.elapse(ABSENCE_MILLIS - 2_000);
       cluster.start(other);
       cluster.elapse(2_000);
     }
@@ -148,7 +148,7 @@ class AutopilotTest {
     awaitStandby(cluster);
     Configuration before = cluster.configuration();
     cluster.members().forEach(cluster::isolate);
-    cluster.elapse(5 * GONE);
+    cluster.elapse(5 * ABSENCE_MILLIS);
     cluster.heal();
     String leader = cluster.awaitLeader();
     cluster.elapse(2_000);
@@ -157,10 +157,10 @@ class AutopilotTest {
     String gone = cluster.others(leader, "d").get(0);
     String next = cluster.others(leader, "d").get(1);
     cluster.crash(gone);
-    cluster.elapse(GONE - 2_000);
+    cluster.elapse(ABSENCE_MILLIS - 2_000);
     cluster.transfer(leader, next);
     cluster.awaitRole(next, Role.LEADER, 2_000);
-    cluster.elapse(GONE - 2_000);
+    cluster.elapse(ABSENCE_MILLIS - 2_000);
     assertThat(cluster.configuration()).as("%s has just begun to lead", next).isEqualTo(before);
     cluster.elapse(5_000);
     assertThat(cluster.configuration().isStayingVoter(NodeId.of(gone))).isFalse();
@@ -174,46 +174,46 @@ class AutopilotTest {
     cluster.join();
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
     cluster.crash("d");
-    cluster.elapse(GONE + 3_000);
+    cluster.elapse(ABSENCE_MILLIS + 3_000);
     awaitMembers(cluster, "a, b, c");
     String gone = cluster.others(cluster.awaitLeader(), "d").get(0);
     cluster.crash(gone);
-    cluster.elapse(2 * GONE);
+    cluster.elapse(2 * ABSENCE_MILLIS);
     awaitMembers(cluster, "a, b, c");
     assertThat(cluster.status(cluster.awaitLeader()).autopilot())
         .isEqualTo(gone + " has not answered for 20 s, and stays: 3 voters are wanted");
   }
 
   @Test
-  void a_newcomer_that_has_yet_to_answer_is_not_gone() {
+  void the_absence_of_a_new_member_is_counted_from_when_it_was_added() {
     Cluster cluster = cluster(removing());
     String leader = cluster.awaitLeader();
-    cluster.elapse(2 * GONE);
+    cluster.elapse(2 * ABSENCE_MILLIS);
     String newcomer = cluster.join();
     cluster.isolate(newcomer);
     cluster.changeMembers(leader, List.of("a", "b", "c"), List.of(newcomer));
-    cluster.elapse(GONE - 1_000);
+    cluster.elapse(ABSENCE_MILLIS - 1_000);
     awaitMembers(cluster, "a, b, c, d (learns)");
     cluster.elapse(3_000);
     awaitMembers(cluster, "a, b, c");
   }
 
   @Test
-  void who_comes_back_with_an_empty_disk_is_not_removed_for_how_long_it_was_gone() {
+  void a_member_that_returns_with_an_empty_disk_is_not_removed_for_its_earlier_absence() {
     Cluster cluster = cluster(removing());
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String gone = cluster.others(leader).get(0);
     cluster.crash(gone);
     cluster.wipe(gone);
-    cluster.elapse(2 * GONE);
+    cluster.elapse(2 * ABSENCE_MILLIS);
     awaitMembers(cluster, "a, b, c");
     cluster.isolate(gone);
     cluster.start(gone);
     cluster.changeMembers(leader, "a", "b", "c");
     cluster.await(
         "it is admitted", Duration.ofSeconds(5), () -> !cluster.configuration().hasVoters(3));
-    cluster.elapse(GONE / 2);
+    cluster.elapse(ABSENCE_MILLIS / 2);
     assertThat(cluster.configuration().member(NodeId.of(gone))).isNotNull();
     cluster.heal();
     cluster.elapse(2_000);
@@ -225,21 +225,21 @@ class AutopilotTest {
     Cluster cluster =
         cluster(
             new AutopilotSettings(
-                null, null, 3, Duration.ofMillis(STEADY), List.of(), Duration.ZERO));
+                null, null, 3, Duration.ofMillis(STEADY_MILLIS), List.of(), Duration.ZERO));
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.join();
     cluster.changeMembers(leader, "a", "b", "c", "d");
-    cluster.elapse(STEADY / 2);
+    cluster.elapse(STEADY_MILLIS / 2);
     cluster.restart("d");
-    cluster.elapse(STEADY - 1_000);
+    cluster.elapse(STEADY_MILLIS - 1_000);
     assertThat(cluster.configuration().isVoter(NodeId.of("d"))).isFalse();
     cluster.elapse(5_000);
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
   }
 
   @Test
-  void whatever_goes_wrong_three_vote_and_the_group_recovers() {
+  void the_group_recovers_from_random_faults_with_three_voters() {
     AutopilotSettings all =
         new AutopilotSettings(
             Duration.ofSeconds(10),
@@ -269,36 +269,36 @@ class AutopilotTest {
   }
 
   @Test
-  void a_preferred_member_leads_once_it_is_steady_and_is_not_waited_for() {
+  void a_preferred_member_leads_once_it_is_steady_and_another_leads_until_then() {
     Cluster cluster = cluster(preferring("b"));
     cluster.awaitLeader();
-    cluster.elapse(2 * STEADY);
+    cluster.elapse(2 * STEADY_MILLIS);
     assertThat(cluster.awaitLeader()).isEqualTo("b");
 
     cluster.crash("b");
     String other = cluster.awaitLeaderAmong(List.of("a", "c"));
-    cluster.elapse(3 * STEADY);
+    cluster.elapse(3 * STEADY_MILLIS);
     cluster.start("b");
-    cluster.elapse(STEADY - 1_000);
+    cluster.elapse(STEADY_MILLIS - 1_000);
     assertThat(cluster.awaitLeader()).isEqualTo(other);
-    cluster.elapse(2 * STEADY);
+    cluster.elapse(2 * STEADY_MILLIS);
     assertThat(cluster.awaitLeader()).isEqualTo("b");
     long term = cluster.highestTerm();
-    cluster.elapse(10 * STEADY);
+    cluster.elapse(10 * STEADY_MILLIS);
     assertThat(cluster.highestTerm()).isEqualTo(term);
   }
 
   @Test
-  void who_gives_the_leadership_away_does_not_get_it_back_before_a_restart() {
+  void a_preferred_member_that_transfers_leadership_regains_it_only_after_a_restart() {
     Cluster cluster = cluster(preferring("b"));
     cluster.awaitLeader();
-    cluster.elapse(2 * STEADY);
+    cluster.elapse(2 * STEADY_MILLIS);
     cluster.transfer("b", "c");
     cluster.awaitRole("c", Role.LEADER, 2_000);
-    cluster.elapse(10 * STEADY);
+    cluster.elapse(10 * STEADY_MILLIS);
     assertThat(cluster.awaitLeader()).isEqualTo("c");
     cluster.restart("b");
-    cluster.elapse(2 * STEADY);
+    cluster.elapse(2 * STEADY_MILLIS);
     assertThat(cluster.awaitLeader()).isEqualTo("b");
   }
 }

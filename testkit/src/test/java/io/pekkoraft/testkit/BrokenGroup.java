@@ -28,9 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three members of which one leads and three commands are committed and applied on all. What a test
- * then puts into the memory, the disk or the mouth of one of them is what no honest member would
- * have: the invariants must say so, by name.
+ * A group of three members that have elected a leader and applied three commands. Tests corrupt a member's memory, disk or messages, and expect the matching invariant to be reported.
  */
 final class BrokenGroup {
   final Simulator simulation = CheckedSimulator.of(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");
@@ -40,7 +38,7 @@ final class BrokenGroup {
   final SimulatedMember other;
   final Operation answered;
 
-  /** The last entry; committed, applied and known to all. */
+  /** The index of the last entry, which all members have applied. */
   final long last;
 
   final long term;
@@ -87,7 +85,7 @@ final class BrokenGroup {
     simulation.elapse(Duration.ofMillis(millis));
   }
 
-  /** Nothing is heard of this member, and it hears nobody, from now on. */
+  /** Isolates a member in both directions. */
   void cut(SimulatedMember node) {
     for (SimulatedMember peer : simulation.nodes()) {
       if (peer != node) {
@@ -104,7 +102,7 @@ final class BrokenGroup {
     return leader.state().log().entry(last + 1);
   }
 
-  /** The leader commits an entry that has a command skipped; the follower does not get it. */
+  /** The leader commits an entry that skips a command. The follower does not get that entry. */
   LogEntry skipWithoutFollower() {
     cut(follower);
     LogEntry command = leader.state().log().entry(last);
@@ -116,7 +114,7 @@ final class BrokenGroup {
     return leader.state().log().entry(last + 1);
   }
 
-  /** The leader has one more entry, alone. */
+  /** Isolates the leader, and appends an entry to its log. */
   LogEntry appendAlone() {
     cut(leader);
     propose();
@@ -124,7 +122,7 @@ final class BrokenGroup {
     return leader.state().log().entry(last + 1);
   }
 
-  // --- what is put into a member's memory
+  // --- corrupting a member's memory
 
   void record(SimulatedMember node, RaftEvent event) {
     node.state().apply(event);
@@ -134,7 +132,7 @@ final class BrokenGroup {
     record(node, new RaftEvent.TermAdvanced(node.state().term() + 1));
   }
 
-  /** The next entry of a member's log, as nobody has proposed it. */
+  /** Returns an entry that fits the end of a member's log, but that no client has proposed. */
   LogEntry forged(SimulatedMember node, long entryTerm, int bytes) {
     RaftLog log = node.state().log();
     return LogEntry.following(
@@ -145,7 +143,7 @@ final class BrokenGroup {
     record(node, new RaftEvent.EntriesAppended(List.of(entry)));
   }
 
-  /** Behind the back of the state, which refuses to truncate what is committed. */
+  /** Truncates by reflection, because the state refuses to truncate committed entries. */
   void truncate(SimulatedMember node, long from) {
     try {
       Method truncate = RaftLog.class.getDeclaredMethod("truncateFrom", long.class);
@@ -156,7 +154,7 @@ final class BrokenGroup {
     }
   }
 
-  /** As if an event at this member were over. */
+  /** Runs the checks that follow each event of a member. */
   void settle(SimulatedMember node) {
     invariants.afterEvent(node, "broken");
   }
@@ -165,7 +163,7 @@ final class BrokenGroup {
     return new SnapshotDescriptor(position, hash, members, position.index() + "-x", 1, "none");
   }
 
-  /** Of what is committed at this index. */
+  /** Returns a snapshot descriptor that matches the committed entry at this index. */
   SnapshotDescriptor snapshot(long index) {
     return snapshot(
         new LogPosition(invariants.commits().termAt(index), index),
@@ -173,19 +171,19 @@ final class BrokenGroup {
         simulation.configuration());
   }
 
-  /** A snapshot is there, and the log is kept all the same. */
+  /** Records a snapshot without dropping any entries. */
   void compacted(SimulatedMember node, SnapshotDescriptor snapshot) {
     record(node, new RaftEvent.LogCompacted(snapshot, 1));
     settle(node);
   }
 
-  // --- what is put on its disk
+  // --- corrupting a member's disk
 
   LogBatch batch(long durableTerm, NodeId vote) {
     return new LogBatch(new HardState(durableTerm, vote), null, 0, List.of());
   }
 
-  // --- what is put into its mouth
+  // --- forging a member's messages
 
   Envelope envelope(SimulatedMember from, SimulatedMember to, PeerMessage message) {
     return new Envelope(header(from, to, from.running().bootId(), to.running().bootId()), message);

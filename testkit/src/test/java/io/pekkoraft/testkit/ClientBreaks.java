@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What clients are told and state machines are handed, and what must happen in the calm. */
+/** Violates each invariant on clients, state machines and liveness, for {@link InvariantsTest}. */
 final class ClientBreaks {
   private ClientBreaks() {}
 
@@ -156,7 +156,7 @@ final class ClientBreaks {
     return LogEntry.following(1, index, 1, LogEntry.Kind.SESSION, payload);
   }
 
-  /** A member applies an entry at which a command has started a timer of a second. */
+  /** Makes the leader apply an entry whose command starts a one-second timer. */
   private static TimerChecks.Watch withTimer(BrokenGroup g) {
     TimerChecks.Watch watch = g.invariants.timers().new Watch();
     watch.started("t", 1_000_000_000L, 0);
@@ -283,7 +283,7 @@ final class ClientBreaks {
           g.follower.running().slowApply(1_000_000_000, 1_000_000_000);
           for (int i = 0; i < 60; i++) {
             g.propose();
-            g.elapse(20); // each is a task by itself
+            g.elapse(20); // so that each command is applied in a separate task
           }
           recover(g);
         });
@@ -305,7 +305,7 @@ final class ClientBreaks {
         "L5 no client waits beyond its deadline",
         g -> {
           g.cut(g.follower);
-          g.elapse(3_000); // it hears nobody, and asks
+          g.elapse(3_000); // the follower times out and starts a pre-vote
           g.simulation.network().healAll();
           Operation lost = g.simulation.operations().propose(g.other, 16, Duration.ofHours(1));
           g.invariants.clients().proposed(lost); // counted twice, and answered once

@@ -6,7 +6,7 @@ import io.pekkoraft.testkit.engine.Simulator;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** A machine with a clock and a process that can crash and be paused, but no member. */
+/** A simulated machine that runs no member. It has a clock, and can crash or be paused. */
 final class ClientMachine implements SessionMachine {
   private record Waiting(long bootId, Runnable what) {}
 

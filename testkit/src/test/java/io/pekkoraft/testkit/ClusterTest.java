@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The words of the public facade do what they say, and misuse is told with what there is. */
+/** Tests the public methods of {@link Cluster}, and their error messages. */
 class ClusterTest {
   private static final byte[] ONE = {1};
 
@@ -32,7 +32,7 @@ class ClusterTest {
   }
 
   @Test
-  void an_answer_larger_than_a_frame_reaches_the_client_that_asked_at_once_at_any_member() {
+  void a_reply_larger_than_a_frame_arrives_promptly_through_any_member() {
     byte[] large = new byte[2 << 20];
     Cluster group =
         RaftTestKit.of(
@@ -80,7 +80,7 @@ class ClusterTest {
   }
 
   @Test
-  void releasing_what_is_not_held_tells_what_is() {
+  void releasing_from_an_empty_hold_fails_and_lists_the_held_messages() {
     String leader = cluster.awaitLeader();
     Hold<VoteReply> votes = cluster.hold(VoteReply.class);
     assertThatThrownBy(votes::release)
@@ -92,7 +92,7 @@ class ClusterTest {
   }
 
   @Test
-  void votes_that_take_long_delay_an_election_and_others_overtake_them() {
+  void delayed_votes_delay_an_election() {
     cluster.delay(VoteReply.class, Duration.ofMillis(700));
     cluster.elapse(Duration.ofMillis(600));
     cluster.awaitLeader();
@@ -109,7 +109,7 @@ class ClusterTest {
   }
 
   @Test
-  void doubled_and_disordered_messages_change_no_result() {
+  void duplicated_and_reordered_messages_change_no_result() {
     cluster.duplicate(AppendEntries.class);
     cluster.reorder(Duration.ofMillis(40));
     String leader = cluster.awaitLeader();
@@ -151,7 +151,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_paused_leader_is_replaced_and_finds_out_when_it_goes_on() {
+  void a_paused_leader_is_replaced_and_steps_down_when_it_resumes() {
     String leader = cluster.awaitLeader();
     cluster.pause(leader);
     String next = cluster.awaitLeaderAmong(cluster.others(leader));
@@ -201,7 +201,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_fast_clock_times_out_first_and_within_the_bound_all_is_well() {
+  void clocks_that_drift_within_the_bound_violate_no_invariant() {
     RaftTestKit kit = RaftTestKit.of(Ledger::new).clock("a", 1.09).clock("b", 0.92);
     Cluster uneven = kit.start();
     uneven.call(uneven.awaitLeader(), ONE);
@@ -210,7 +210,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_call_that_ends_in_doubt_says_so_and_what_to_use() {
+  void a_call_with_an_indeterminate_outcome_fails_and_suggests_propose() {
     String leader = cluster.awaitLeader();
     call(leader);
     cluster.isolate(leader);
@@ -223,7 +223,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_call_that_nobody_takes_says_how_long_it_was_tried() {
+  void a_call_without_a_majority_reports_how_long_it_was_retried() {
     cluster.awaitLeader();
     cluster.crash("a");
     cluster.crash("b");
@@ -238,7 +238,7 @@ class ClusterTest {
   // --- runs
 
   @Test
-  void a_seed_gives_the_same_run_and_another_seed_another() {
+  void the_seed_determines_the_run() {
     RaftTestKit kit = RaftTestKit.of(Ledger::new).commands(random -> new byte[] {5});
     assertThat(trace(kit.seed(3))).isEqualTo(trace(kit.seed(3)));
     assertThat(trace(kit.seed(3))).isNotEqualTo(trace(kit.seed(4)));
@@ -252,7 +252,7 @@ class ClusterTest {
   }
 
   @Test
-  void recovery_insists_on_a_leader() {
+  void the_recovery_check_ends_the_faults_and_waits_for_a_leader() {
     cluster.awaitLeader();
     cluster.drop(VoteReply.class);
     cluster.hold(AppendEntries.class);
@@ -262,7 +262,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_view_is_compared_where_snapshots_are_not_alike() {
+  void states_can_be_compared_by_a_view_instead_of_their_snapshots() {
     Cluster salted =
         RaftTestKit.of(Ledger.Salted::new).comparedBy(Ledger.Salted.class, Ledger::total).start();
     salted.call(salted.awaitLeader(), ONE);
@@ -291,7 +291,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_report_says_commands_in_the_applications_own_words_and_cuts_off_what_is_long() {
+  void a_report_uses_custom_command_descriptions_and_truncates_long_commands() {
     Cluster told =
         RaftTestKit.of(Ledger::new)
             .commandsInWords(bytes -> bytes[0] == 7 ? "seven".repeat(1 / (bytes.length - 1)) : "x")
@@ -309,15 +309,15 @@ class ClusterTest {
   // --- misuse
 
   @Test
-  void a_name_that_nobody_has_is_answered_with_those_there_are() {
+  void an_unknown_member_is_rejected_with_the_list_of_members() {
     assertThatThrownBy(() -> cluster.cut("a", "x"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("there is no member x, but [a, b, c]");
   }
 
-  /** Two and a half seconds of heartbeats wait behind each other. */
+  /** At the crash, the queued heartbeats would take another 2.5 s to send. */
   @Test
-  void what_a_slow_link_has_not_taken_is_lost_with_its_process() {
+  void messages_queued_on_a_slow_link_are_lost_when_the_sender_crashes() {
     String leader = cluster.awaitLeader();
     cluster.simulator().network().uplink(cluster.member(leader).index()).limit(1_000);
     cluster.elapse(900);
@@ -342,7 +342,7 @@ class ClusterTest {
   }
 
   @Test
-  void another_kind_of_state_machine_is_refused_by_name() {
+  void asking_for_the_wrong_state_machine_class_reports_the_actual_class() {
     assertThatThrownBy(() -> cluster.stateMachine("a", HashStateMachine.class))
         .hasMessageContaining("but " + Ledger.class.getName());
   }

@@ -7,15 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a singleton's users are promised, looked at in true time: no two handlers at a time, and
- * whatever happens, a token that tells the newer from the older (I30).
+ * Checks the guarantees of singletons and leases against the simulator's global time (I30). Handlers of two instances never overlap while clocks stay within the drift bound. Fencing tokens are unique even beyond that bound.
  */
 final class CoordinationChecks {
 
   /** A message being handled. */
   record Handler(String name, long token, SimulatedSession session, long beganNanos) {}
 
-  /** What was counted. */
   static final class Counts {
     long handlers;
     long instances;
@@ -58,12 +56,12 @@ final class CoordinationChecks {
     return counts;
   }
 
-  /** When a message was handled under the name last; before the beginning if never. */
+  /** Returns when the last handler for this name began, or -1 if none has. */
   long lastHandledNanos(String name) {
     return lastHandled.getOrDefault(name, -1L);
   }
 
-  /** The token under which a message was handled last; 0 before the first. */
+  /** Returns the highest token under which a message was handled, or 0 if none was. */
   long newestToken(String name) {
     return newestActing.getOrDefault(name, 0L);
   }
@@ -72,7 +70,7 @@ final class CoordinationChecks {
     return world.simulation().invariants().violation(invariant, what);
   }
 
-  /** A session was given a name. */
+  /** Called when a singleton or lease is granted to a session. */
   void assigned(String name, long token, SimulatedSession session) {
     if (name.startsWith("lease/")) {
       counts.leases++;
@@ -93,7 +91,7 @@ final class CoordinationChecks {
     }
   }
 
-  /** A message begins to be handled: its instance read the lease just before. */
+  /** Called when a handler begins, just after its instance has checked the lease. */
   Handler begins(String name, long token, SimulatedSession session) {
     counts.handlers++;
     long now = world.simulation().nowNanos();
@@ -146,7 +144,7 @@ final class CoordinationChecks {
     access(handler.name(), handler.token());
   }
 
-  /** A resource that keeps the highest token it saw, and refuses lower ones. */
+  /** Simulates access to a fenced resource, which rejects tokens below the highest it has seen. */
   private void access(String name, long token) {
     Long newest = newestAtResource.get(name);
     if (newest != null && token < newest) {
@@ -156,7 +154,7 @@ final class CoordinationChecks {
     }
   }
 
-  /** At every instant at which somebody may have come to hold something. */
+  /** Checks that each name has at most one holder. Called whenever a grant may have arrived. */
   void oneHolds(List<SimulatedSession> sessions, List<String> names) {
     for (String name : names) {
       SimulatedSession holder = null;

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What singletons and leases promise is broken here, one promise at a time, and named. */
+/** Violates each invariant of {@link CoordinationChecks}, and expects it to be reported. */
 class CoordinationChecksTest {
   private static final String NAME = "singleton/0";
   private static final Pattern STATED = Pattern.compile("violation\\(\\s*\"([^\"]+)\"");
-  private static final Map<String, Consumer<Acting>> BREAKS = breaks();
+  private static final Map<String, Consumer<RunningSingleton>> BREAKS = breaks();
 
-  /** Three members and a machine beside them; one of the four holds the name. */
-  private static final class Acting {
+  /** Three members and one client machine. One of the four runs the singleton. */
+  private static final class RunningSingleton {
     final CoordinationChecks checks;
     final SimulatedSession holder;
     final SimulatedSession other;
@@ -35,7 +35,7 @@ class CoordinationChecksTest {
     /** The token under which the holder acts. */
     final long token;
 
-    Acting() {
+    RunningSingleton() {
       CoordinationSimulation world =
           new CoordinationSimulation(
               3, 1, 1, Cluster.SETTINGS, 0, 1, "CoordinationChecksTest", new CoordinationFaults());
@@ -53,8 +53,8 @@ class CoordinationChecksTest {
     }
   }
 
-  private static Map<String, Consumer<Acting>> breaks() {
-    Map<String, Consumer<Acting>> breaks = new LinkedHashMap<>();
+  private static Map<String, Consumer<RunningSingleton>> breaks() {
+    Map<String, Consumer<RunningSingleton>> breaks = new LinkedHashMap<>();
     breaks.put("I30 a token is given once", a -> a.checks.assigned(NAME, a.token, a.other));
     breaks.put(
         "no two handlers of a name at a time",
@@ -80,9 +80,9 @@ class CoordinationChecksTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void a_promise_that_is_broken_is_named(String name) {
-    Acting acting = new Acting();
-    assertThatThrownBy(() -> Objects.requireNonNull(BREAKS.get(name)).accept(acting))
+  void a_violated_invariant_is_reported_by_name(String name) {
+    RunningSingleton singleton = new RunningSingleton();
+    assertThatThrownBy(() -> Objects.requireNonNull(BREAKS.get(name)).accept(singleton))
         .isInstanceOfSatisfying(
             InvariantViolation.class,
             violation ->
@@ -90,7 +90,7 @@ class CoordinationChecksTest {
   }
 
   @Test
-  void each_promise_that_is_checked_is_broken_here() throws IOException {
+  void every_invariant_has_a_test_case() throws IOException {
     Matcher matcher = STATED.matcher(KitSources.of("CoordinationChecks"));
     Set<String> stated = new TreeSet<>();
     while (matcher.find()) {

@@ -7,49 +7,48 @@ import io.pekkoraft.coordination.Pong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where coordination can be broken on purpose, to see that the invariants notice. As it stands here
- * nothing is broken.
+ * Hooks that inject bugs into the coordination protocol, to show that the invariants detect them. This base class injects none.
  */
 class CoordinationFaults {
 
-  GrantsSettings settings(GrantsSettings honest) {
-    return honest;
+  GrantsSettings settings(GrantsSettings correct) {
+    return correct;
   }
 
-  /** What a coordinator is told of its member's leadership. */
-  Leadership leadership(Leadership honest) {
-    return honest;
+  /** Returns the leadership that the coordinator sees. */
+  Leadership leadership(Leadership correct) {
+    return correct;
   }
 
-  /** Called before each use of the leadership that the coordinator was told. */
-  void look(Leadership honest, Leadership told) {}
+  /** Called before the coordinator uses the result of {@link #leadership}. */
+  void look(Leadership correct, Leadership told) {}
 
   /**
-   * What is sent in answer.
+   * Returns the reply that the coordinator sends to a ping.
    *
-   * @param honest null if there is none
-   * @param before what this session was answered last by this coordinator
+   * @param correct the correct reply, or null if there is none
+   * @param before this coordinator's previous reply to the session
    */
-  @Nullable Pong answer(Ping ping, @Nullable Pong honest, @Nullable Pong before) {
-    return honest;
+  @Nullable Pong answer(Ping ping, @Nullable Pong correct, @Nullable Pong before) {
+    return correct;
   }
 
   /**
-   * What a session takes a pong for.
+   * Returns the pong that a session processes in place of the one it received.
    *
-   * @param before the one that it took last
-   * @param lastSentNanos of its last ping
+   * @param before the session's previous pong
+   * @param lastSentNanos the send time of the session's last ping
    */
-  Pong received(Pong honest, @Nullable Pong before, long lastSentNanos) {
-    return honest;
+  Pong received(Pong correct, @Nullable Pong before, long lastSentNanos) {
+    return correct;
   }
 
-  /** The only term in which a command is proposed; 0 for any. */
-  long onlyInTerm(long honest) {
-    return honest;
+  /** Returns the term to which a proposal is restricted, or 0 for any term. */
+  long onlyInTerm(long correct) {
+    return correct;
   }
 
-  /** When a session lets a handler begin that it must not. */
+  /** Returns whether sessions begin handlers without a valid lease. */
   boolean ignoresLease() {
     return false;
   }

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Known mistakes in granting leases, put back: the random runs have to find each of them. */
+/** Each test injects a known bug into the lease protocol, which the random runs must find. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("mutants")
 class CoordinationMutantsTest {
   private static final int LAST_SEED = 3_000;
   private static final SeedCache CACHE = SeedCache.open("coordination.tsv");
 
-  private static void isFound(String mistake, Supplier<CoordinationFaults> faults) {
-    isFound(
+  private static void assertFound(String mistake, Supplier<CoordinationFaults> faults) {
+    assertFound(
         mistake, (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some), faults);
   }
 
   /** The seed that finds the mistake has to pass without it. */
-  private static void isFound(
+  private static void assertFound(
       String mistake,
       BiConsumer<Long, CoordinationFaults> run,
       Supplier<CoordinationFaults> faults) {
@@ -65,7 +65,7 @@ class CoordinationMutantsTest {
 
   @Test
   void an_instance_that_does_not_ask_whether_it_holds_its_lease() {
-    isFound(
+    assertFound(
         "the gate is open always",
         () ->
             new CoordinationFaults() {
@@ -78,103 +78,103 @@ class CoordinationMutantsTest {
 
   @Test
   void a_lease_that_begins_when_the_answer_is_received() {
-    isFound(
+    assertFound(
         "the lease is counted from receipt",
         () ->
             new CoordinationFaults() {
               @Override
-              Pong received(Pong honest, @Nullable Pong before, long lastSentNanos) {
-                return pong(honest, honest.term(), honest.counter(), lastSentNanos, 0);
+              Pong received(Pong correct, @Nullable Pong before, long lastSentNanos) {
+                return pong(correct, correct.term(), correct.counter(), lastSentNanos, 0);
               }
             });
   }
 
   @Test
   void a_lease_that_is_not_shortened_by_the_age_of_its_proof() {
-    isFound(
+    assertFound(
         "the age of the proof is left out",
         () ->
             new CoordinationFaults() {
               @Override
-              Pong received(Pong honest, @Nullable Pong before, long lastSentNanos) {
-                return pong(honest, honest.term(), honest.counter(), honest.echoNanos(), 0);
+              Pong received(Pong correct, @Nullable Pong before, long lastSentNanos) {
+                return pong(correct, correct.term(), correct.counter(), correct.echoNanos(), 0);
               }
             });
   }
 
   @Test
-  void an_old_answer_that_is_believed() {
-    isFound(
+  void a_session_that_accepts_a_stale_pong() {
+    assertFound(
         "an old pong is accepted",
         () ->
             new CoordinationFaults() {
               @Override
-              Pong received(Pong honest, @Nullable Pong before, long lastSentNanos) {
-                long term = before == null ? honest.term() : Math.max(before.term(), honest.term());
-                long counter = before == null ? honest.counter() : before.counter() + 1;
-                return pong(honest, term, counter, honest.echoNanos(), honest.provenAgeNanos());
+              Pong received(Pong correct, @Nullable Pong before, long lastSentNanos) {
+                long term = before == null ? correct.term() : Math.max(before.term(), correct.term());
+                long counter = before == null ? correct.counter() : before.counter() + 1;
+                return pong(correct, term, counter, correct.echoNanos(), correct.provenAgeNanos());
               }
             });
   }
 
   @Test
-  void a_leader_that_takes_too_early() {
-    isFound(
+  void a_leader_that_revokes_a_lease_too_early() {
+    assertFound(
         "half an election timeout is waited",
         () ->
             new CoordinationFaults() {
               @Override
-              GrantsSettings settings(GrantsSettings honest) {
+              GrantsSettings settings(GrantsSettings correct) {
                 return new GrantsSettings(
-                    honest.electionTimeoutNanos() / 2,
-                    honest.driftBound(),
-                    honest.pingIntervalNanos(),
-                    honest.handlerGraceNanos(),
-                    honest.rebalanceAfterNanos());
+                    correct.electionTimeoutNanos() / 2,
+                    correct.driftBound(),
+                    correct.pingIntervalNanos(),
+                    correct.handlerGraceNanos(),
+                    correct.rebalanceAfterNanos());
               }
             });
   }
 
   @Test
   void a_leader_that_leaves_handlers_no_time_to_end() {
-    isFound(
+    assertFound(
         "no handler grace",
         CoordinationScenarioTest::holderIsCutOff,
         () ->
             new CoordinationFaults() {
               @Override
-              GrantsSettings settings(GrantsSettings honest) {
+              GrantsSettings settings(GrantsSettings correct) {
                 return new GrantsSettings(
-                    honest.electionTimeoutNanos(),
-                    honest.driftBound(),
-                    honest.pingIntervalNanos(),
+                    correct.electionTimeoutNanos(),
+                    correct.driftBound(),
+                    correct.pingIntervalNanos(),
                     0,
-                    honest.rebalanceAfterNanos());
+                    correct.rebalanceAfterNanos());
               }
             });
   }
 
   @Test
   void a_leader_by_transfer_that_does_not_wait_for_earlier_leases() {
-    isFound(
+    assertFound(
         "leases outlive a transfer",
         () ->
             new CoordinationFaults() {
               @Override
-              Leadership leadership(Leadership honest) {
+              Leadership leadership(Leadership correct) {
                 return new Leadership(
-                    honest.term(),
-                    honest.electedNanos(),
+                    correct.term(),
+                    correct.electedNanos(),
                     false,
-                    honest.leaseNanos(),
-                    honest.quorumSentNanos());
+                    correct.leaseNanos(),
+                    correct.quorumSentNanos());
               }
 
               @Override
-              @SuppressWarnings("deprecation") // in place of the member
-              void look(Leadership honest, Leadership told) {
-                told.acknowledged(honest.quorumSentNanos());
-                if (honest.isOver()) {
+              @SuppressWarnings("deprecation") // updates the leadership as a member would
+              void look(Leadership correct, Leadership told) {
+                told.acknowledged(correct.quorumSentNanos());
+                if (correct.isOver()) {
                   told.end();
                 }
               }
@@ -183,28 +183,28 @@ class CoordinationMutantsTest {
 
   @Test
   void a_decision_that_a_later_leader_can_append() {
-    isFound(
+    assertFound(
         "commands are proposed in any term",
         CoordinationScenarioTest::decisionOutlivesItsLeader,
         () ->
             new CoordinationFaults() {
               @Override
-              long onlyInTerm(long honest) {
+              long onlyInTerm(long correct) {
                 return 0;
               }
             });
   }
 
   @Test
-  void a_leader_that_answers_whom_it_takes_something_from() {
-    isFound(
+  void a_leader_that_renews_a_lease_while_revoking_it() {
+    assertFound(
         "nobody is withheld",
         () ->
             new CoordinationFaults() {
               @Override
-              @Nullable Pong answer(Ping ping, @Nullable Pong honest, @Nullable Pong before) {
-                return honest != null || before == null
-                    ? honest
+              @Nullable Pong answer(Ping ping, @Nullable Pong correct, @Nullable Pong before) {
+                return correct != null || before == null
+                    ? correct
                     : pong(before, before.term(), before.counter() + 1, ping.sentNanos(), 0);
               }
             });

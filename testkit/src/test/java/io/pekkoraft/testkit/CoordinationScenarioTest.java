@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Singletons on three members, with the default times of the library. */
+/** Singleton failover in a group of three members with the default timeouts. */
 @Tag("slow")
 class CoordinationScenarioTest {
   private static final int SEEDS = 60;
@@ -63,7 +63,7 @@ class CoordinationScenarioTest {
   }
 
   @Test
-  void while_nothing_happens_an_instance_acts_all_the_time() {
+  void without_faults_one_instance_keeps_handling_messages() {
     CoordinationSimulation world = world(1, 1, 1);
     await(world, NAME, 0);
     long token = world.checks().newestToken(NAME);
@@ -81,7 +81,7 @@ class CoordinationScenarioTest {
     }
   }
 
-  /** Its instance handles one message after the other all the time. */
+  /** Isolates the lease holder while its instance handles messages continuously. */
   static CoordinationSimulation holderIsCutOff(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
     world.setLongestGap(1_000_000);
@@ -98,7 +98,7 @@ class CoordinationScenarioTest {
   }
 
   @Test
-  void a_late_decision_of_a_former_leader_takes_nothing_from_a_holder_that_is_heard_again() {
+  void a_delayed_revocation_by_a_former_leader_does_not_affect_a_renewed_lease() {
     for (long seed = 1; seed <= 10; seed++) {
       CoordinationSimulation world = decisionOutlivesItsLeader(seed, new CoordinationFaults());
       await(world, NAME, world.simulation().nowNanos());
@@ -106,8 +106,7 @@ class CoordinationScenarioTest {
   }
 
   /**
-   * The leader decides to take the name from a holder that is cut off. Before that decision reaches
-   * its member, the cut heals and another leader renews the holder's lease.
+   * The leader's coordinator revokes the lease of an isolated holder. Before the command reaches the coordinator's own member, the network heals and another leader renews the lease.
    */
   static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
@@ -139,7 +138,7 @@ class CoordinationScenarioTest {
     assertThat(simulation.await(successor::isLeader, Duration.ofSeconds(20))).isTrue();
   }
 
-  /** From the crash to the first message that the successor handles. */
+  /** Returns the time from the holder's crash to the successor's first message, or -1 if the holder does not have the requested role. */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);
     Simulator simulation = world.simulation();
@@ -181,7 +180,7 @@ class CoordinationScenarioTest {
   }
 
   @Test
-  void a_successor_acts_within_a_second_mostly_when_the_leader_is_gone_too() {
+  void the_median_failover_is_under_a_second_when_the_holder_is_also_the_leader() {
     List<Long> millis = overSeeds(true);
     assertThat(millis.get(millis.size() / 2)).isLessThan(1_000);
   }

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * A group on virtual time with what coordinates singletons and leases beside it: the production
- * table, grants and holdings, on machines with drifting clocks, some of which run no member.
+ * Simulates singletons and leases in virtual time. The production table, grants and holdings run on machines with drifting clocks. Some of the machines are clients without a member.
  */
 final class CoordinationSimulation {
   private final Simulator simulation;
@@ -31,7 +30,7 @@ final class CoordinationSimulation {
   private final Map<SessionMachine, SimulatedSession> sessions = new HashMap<>();
   private final List<SimulatedSession> everySession = new ArrayList<>();
 
-  /** Of each member's processes that have ended: its disk remembers them. */
+  /** The boot ids of each member's earlier processes, which a real member keeps on disk. */
   private final Map<SessionMachine, List<Long>> endedBootIds = new HashMap<>();
 
   private final CoordinationChecks checks;
@@ -40,9 +39,9 @@ final class CoordinationSimulation {
   private boolean restless;
 
   /**
-   * @param size members
-   * @param others machines without a member
-   * @param singletons how many names all sessions offer
+   * @param size the number of members
+   * @param others the number of machines without a member
+   * @param singletons the number of singletons, each of which any session can host
    */
   CoordinationSimulation(
       int size,
@@ -112,9 +111,7 @@ final class CoordinationSimulation {
     machine.later(simulation.random().nextLong(1_000_000), session::tick);
   }
 
-  // --- what there is
-
-  /** The next decision of a coordinator reaches its member so much later. */
+  /** Delays the next command on its way from a coordinator to that coordinator's member. */
   void delayNextProposal(long nanos) {
     nextProposalDelayNanos = nanos;
   }
@@ -145,7 +142,7 @@ final class CoordinationSimulation {
     return grantsSettings;
   }
 
-  /** Of a member that may have an election timeout of its own. */
+  /** Returns the settings for one member, whose election timeout may differ from the others'. */
   GrantsSettings grantsSettings(SimulatedMember node) {
     boolean own = node.electionTimeoutNanos() != simulation.electionTimeoutNanos();
     return own
@@ -158,12 +155,12 @@ final class CoordinationSimulation {
         : grantsSettings;
   }
 
-  /** What all sessions offer. */
+  /** Returns the names of the singletons. */
   List<String> names() {
     return names;
   }
 
-  /** What owners take and give back. */
+  /** Returns the names of the leases that sessions acquire and release. */
   List<String> leases() {
     return leases;
   }
@@ -172,12 +169,12 @@ final class CoordinationSimulation {
     return clients;
   }
 
-  /** Those whose processes run. */
+  /** Returns the sessions whose processes are running. */
   List<SimulatedSession> sessions() {
     return everySession.stream().filter(SimulatedSession::isAlive).toList();
   }
 
-  /** All machines of a network of so many. */
+  /** Returns the number of machines, including clients. */
   int machines() {
     return members.size() + clients.size();
   }
@@ -190,7 +187,7 @@ final class CoordinationSimulation {
     return machine;
   }
 
-  /** True while sessions give names away for no reason, and members are busy at times. */
+  /** Returns whether sessions release grants at random, and members are sometimes busy. */
   boolean isRestless() {
     return restless;
   }
@@ -199,7 +196,7 @@ final class CoordinationSimulation {
     restless = now;
   }
 
-  /** In true time, and shorter than the grace by any clock within the bound. */
+  /** Returns the longest run time of a handler. Any clock within the drift bound measures it as less than the handler grace period. */
   long longestHandlerNanos() {
     return 80_000_000;
   }

@@ -13,16 +13,14 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One random run of singletons and leases under faults: all those of {@link RandomFaults} at the
- * members, and pauses, crashes and cuts of machines without a member; then all is calm, and every
- * name has to act again.
+ * One random run of singletons and leases. Members suffer {@link RandomFaults}, and client machines are paused, crashed and cut off. After the faults end, every singleton must run again.
  */
 final class CoordinationSwarm {
   private static final Duration FAULTS = Duration.ofSeconds(30);
   private static final double DRIFT_BOUND = 0.1;
   private static final long NANOS_PER_MS = 1_000_000;
 
-  /** How a run went; that it returned says that no invariant was violated. */
+  /** The statistics of a run that violated no invariant. */
   record Result(
       long seed,
       long events,
@@ -77,7 +75,7 @@ final class CoordinationSwarm {
         random.nextInt(64, 400));
   }
 
-  /** The same with nothing broken on purpose; a run that fails gets a picture. */
+  /** Runs a seed without injected bugs, and writes a picture of the run if it fails. */
   static Result run(long seed, boolean beyondBound, String replay) {
     return Pictures.ofSimulator(
         "coordination-" + seed,
@@ -90,8 +88,8 @@ final class CoordinationSwarm {
   }
 
   /**
-   * @param beyondBound clocks run worse than the group is told
-   * @throws InvariantViolation if something happened that must not, or nothing happened that must
+   * @param beyondBound whether clocks drift more than the configured bound
+   * @throws InvariantViolation if a safety or liveness check fails
    */
   static Result run(long seed, boolean beyondBound, String replay, CoordinationFaults faults) {
     return new CoordinationSwarm(seed, beyondBound, replay, faults).result(seed);
@@ -110,10 +108,10 @@ final class CoordinationSwarm {
   private void run() {
     world.start();
     if (random.nextBoolean()) {
-      fairWeather();
+      makeLinksReliable();
     }
     faults.begin();
-    simulation.schedule(random.nextLong(3_000 * NANOS_PER_MS), this::strike);
+    simulation.schedule(random.nextLong(3_000 * NANOS_PER_MS), this::injectFault);
     simulation.schedule(random.nextLong(3_000 * NANOS_PER_MS), this::transfer);
     simulation.elapse(FAULTS);
     calm = true;
@@ -121,11 +119,11 @@ final class CoordinationSwarm {
     faults.end();
     calmClients();
     if (!beyondBound) {
-      recovers();
+      checkRecovery();
     }
   }
 
-  private void recovers() {
+  private void checkRecovery() {
     Duration longestElection = Duration.ofSeconds(2);
     long healed = simulation.nowNanos();
     must(
@@ -139,7 +137,7 @@ final class CoordinationSwarm {
           }
           return true;
         });
-    // A name is moved at a time, each after it was uneven for a while.
+    // Rebalancing moves one singleton at a time, and waits before each move.
     must("names are spread", Duration.ofSeconds(60), this::isSpread);
   }
 
@@ -161,7 +159,7 @@ final class CoordinationSwarm {
     }
   }
 
-  // --- faults beside those of the members
+  // --- faults in addition to RandomFaults
 
   private void transfer() {
     if (calm) {
@@ -177,7 +175,7 @@ final class CoordinationSwarm {
     simulation.schedule(random.nextLong(6_000 * NANOS_PER_MS), this::transfer);
   }
 
-  private void strike() {
+  private void injectFault() {
     if (calm) {
       return;
     }
@@ -209,11 +207,11 @@ final class CoordinationSwarm {
         isolate(session.machine());
       }
     }
-    simulation.schedule(random.nextLong(3_000 * NANOS_PER_MS), this::strike);
+    simulation.schedule(random.nextLong(3_000 * NANOS_PER_MS), this::injectFault);
   }
 
-  /** Messages are quick and certain until the weather changes. */
-  private void fairWeather() {
+  /** Makes all links fast and lossless, until a later fault changes them. */
+  private void makeLinksReliable() {
     for (int from = 0; from < world.machines(); from++) {
       for (int to = 0; to < world.machines(); to++) {
         SimulatedLinks.Link link = simulation.network().link(from, to);
@@ -223,7 +221,7 @@ final class CoordinationSwarm {
     }
   }
 
-  /** Where something acts, the others are heard or reached no more: there the lease must end. */
+  /** Isolates a singleton's host for a while, in one or both directions, so its lease can expire. */
   private void isolate(SessionMachine machine) {
     boolean deaf = random.nextInt(3) > 0;
     boolean mute = !deaf || random.nextBoolean();
@@ -243,7 +241,7 @@ final class CoordinationSwarm {
     }
   }
 
-  /** One direction, or both, between a machine and some members. */
+  /** Cuts one or both directions between a client and some members, or heals those links. */
   private void link(ClientMachine client, boolean cut) {
     int directions = random.nextInt(3);
     for (SimulatedMember node : simulation.nodes()) {
@@ -257,7 +255,7 @@ final class CoordinationSwarm {
     }
   }
 
-  /** All machines run, with fresh sessions in the place of those that were leaving. */
+  /** Restarts all machines, to replace the sessions that were leaving, and heals the network. */
   private void calmClients() {
     for (ClientMachine client : world.clients()) {
       client.resume();

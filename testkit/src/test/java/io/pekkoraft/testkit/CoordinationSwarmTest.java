@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Random runs of singletons and leases under faults, with clocks that drift. {@code
- * -Draft.coordination.seeds=N} runs N of them, {@code -Draft.seed.first=S} from S on.
+ * -Draft.coordination.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class CoordinationSwarmTest {
@@ -27,7 +27,7 @@ class CoordinationSwarmTest {
   }
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy or N is large
+  @Timeout(value = 10, unit = TimeUnit.MINUTES) // allows for a busy machine or many seeds
   void within_the_drift_bound_no_two_handlers_overlap() throws InterruptedException {
     CoordinationChecks.Counts counts = run(SEEDS, false);
     assertThat(counts.overlaps).isZero();
@@ -37,10 +37,10 @@ class CoordinationSwarmTest {
     assertThat(counts.frozen).isPositive();
   }
 
-  /** Leases hold nothing then: that it is found shows that the checks would find it above. */
+  /** Leases are unsafe with such clocks, so this also shows that the checks detect overlaps. */
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void beyond_the_drift_bound_the_token_fences() throws InterruptedException {
+  void beyond_the_drift_bound_fencing_tokens_reject_stale_holders() throws InterruptedException {
     CoordinationChecks.Counts counts = run(SEEDS / 2, true);
     assertThat(counts.overlaps).isPositive();
     assertThat(counts.refusedByToken).isPositive();

@@ -15,8 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member is moved by a copy of its data directory, and then its old process comes back: one id is
- * two processes, and some members talk to one of them, some to the other.
+ * A member is moved by copying its data directory, and then its old process is started again. Two processes now have the same id, and each of the other members talks to one of them.
  */
 class CopiedMemberTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -41,7 +40,7 @@ class CopiedMemberTest {
     assertThat(commits(b)).isTrue();
   }
 
-  /** Whether a client of this member gets a command committed, if it tries again and again. */
+  /** Proposes a command through a member, with retries, and returns whether it was committed. */
   private boolean commits(SimulatedMember at) {
     for (int attempt = 0; attempt < 60; attempt++) {
       Operation operation = simulation.operations().propose(at, 16, SECOND);
@@ -75,7 +74,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void the_one_that_the_group_knows_stays_and_the_other_stops_for_good() {
+  void the_moved_process_keeps_running_and_the_old_one_stops_permanently() {
     a.start();
     simulation.elapse(SECOND.multipliedBy(2));
 
@@ -91,7 +90,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void the_one_that_stays_counts_again_and_after_a_restart_too() {
+  void the_remaining_process_counts_towards_the_majority_even_after_a_restart() {
     a.start();
     simulation.elapse(SECOND.multipliedBy(20));
     a.crash();
@@ -108,8 +107,8 @@ class CopiedMemberTest {
   }
 
   @Test
-  void without_a_majority_of_the_others_both_say_so_and_what_to_do_and_neither_is_stopped() {
-    leads(moved);
+  void if_the_other_members_lack_a_majority_both_processes_keep_running_and_report_the_conflict() {
+    makeLeader(moved);
     a.start();
     simulation.elapse(Duration.ofMillis(50));
     c.crash();
@@ -125,7 +124,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void everybody_raises_one_alarm_however_long_it_lasts() {
+  void each_process_raises_only_one_alarm() {
     a.start();
     simulation.elapse(SECOND.multipliedBy(60));
 
@@ -135,7 +134,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void the_two_others_go_on_and_the_member_counts_again_when_one_process_has_stopped() {
+  void the_group_keeps_committing_and_counts_the_member_again_once_the_duplicate_stops() {
     a.start();
     simulation.elapse(SECOND);
     assertThat(commits(b)).isTrue();
@@ -150,8 +149,8 @@ class CopiedMemberTest {
   }
 
   @Test
-  void a_process_that_leads_gives_up_when_another_has_its_name() {
-    leads(moved);
+  void a_leader_steps_down_when_another_process_has_its_id() {
+    makeLeader(moved);
 
     a.start();
     simulation.elapse(Duration.ofMillis(50));
@@ -161,9 +160,9 @@ class CopiedMemberTest {
   }
 
   @Test
-  void a_process_that_nobody_reaches_is_noticed_too() {
+  void a_duplicate_that_receives_no_messages_is_detected_too() {
     simulation.network().copies().route(c, moved);
-    leads(moved);
+    makeLeader(moved);
 
     a.start();
     simulation.elapse(SECOND.multipliedBy(40));
@@ -172,7 +171,7 @@ class CopiedMemberTest {
     assertThat(commits(b)).isTrue();
   }
 
-  private void leads(SimulatedMember process) {
+  private void makeLeader(SimulatedMember process) {
     for (int i = 0; i < 100 && !process.isLeader(); i++) {
       SimulatedMember leader = b.isLeader() ? b : c;
       if (leader.isLeader()) {

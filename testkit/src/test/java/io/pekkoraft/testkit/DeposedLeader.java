@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A leader is cut off and takes many small commands. The others commit a few large ones, and drop
- * them from their logs. So it returns to a snapshot that ends within its own tail, on an entry of
- * another term. Random faults seldom bring all that about.
+ * A scenario that random faults rarely produce. An isolated leader appends many small commands, while the other members commit a few large ones and compact their logs. The old leader then receives a snapshot whose last index lies within its uncommitted entries, but has another term.
  */
 final class DeposedLeader {
   private static final long SALT = 0x2BL << 40;
@@ -28,7 +26,7 @@ final class DeposedLeader {
     this.random = new SplittableRandom(seed ^ SALT);
   }
 
-  /** Nothing else may be wrong. Afterwards all members are alike again. */
+  /** Runs the scenario on a healthy group, and waits until the members have converged. */
   void check() {
     SimulatedMember leader =
         simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElse(null);
@@ -46,7 +44,7 @@ final class DeposedLeader {
     simulation.network().healAll();
     if (random.nextBoolean()) {
       simulation.elapse(Duration.ofNanos(random.nextLong(RETURN_NANOS)));
-      leader.crash(); // before, while or after it takes the snapshot
+      leader.crash(); // before, during or after the snapshot's installation
       leader.start();
     }
     new Recovery(simulation).check(() -> {});

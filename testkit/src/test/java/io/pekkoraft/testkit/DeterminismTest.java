@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Each way not to be deterministic is found, and told so that a person sees which it is. */
+/** {@link Determinism} detects each kind of nondeterminism, and reports which kind it found. */
 class DeterminismTest {
   private static final List<byte[]> COMMANDS = commands();
 
@@ -34,7 +34,7 @@ class DeterminismTest {
     return commands;
   }
 
-  /** Counts words, in order; the subclasses spoil it. */
+  /** Counts words in a sorted map. Each subclass adds a bug. */
   private static class Words implements StateMachine {
     Map<String, Long> counts = new TreeMap<>();
 
@@ -64,7 +64,7 @@ class DeterminismTest {
     }
   }
 
-  private static void finds(Supplier<StateMachine> machine, String... words) {
+  private static void assertDetects(Supplier<StateMachine> machine, String... words) {
     assertThatThrownBy(() -> Determinism.check(machine, COMMANDS))
         .isInstanceOf(DeterminismViolation.class)
         .hasMessageContainingAll(words);
@@ -78,7 +78,7 @@ class DeterminismTest {
 
   @Test
   void random_numbers_are_found() {
-    finds(
+    assertDetects(
         () ->
             new Words() {
               private final Random random = new Random();
@@ -95,7 +95,7 @@ class DeterminismTest {
 
   @Test
   void a_static_that_instances_share_is_found() {
-    finds(SharedTotal::new, "at command 1 of 60", "the result of a second instance", "\"2\"");
+    assertDetects(SharedTotal::new, "at command 1 of 60", "the result of a second instance", "\"2\"");
   }
 
   private static final class SharedTotal extends Words {
@@ -109,8 +109,8 @@ class DeterminismTest {
   }
 
   @Test
-  void a_clock_that_counts_coarsely_is_found_by_running_later() {
-    finds(
+  void use_of_a_coarse_clock_is_found() {
+    assertDetects(
         () ->
             new Words() {
               @Override
@@ -124,8 +124,8 @@ class DeterminismTest {
   }
 
   @Test
-  void an_order_that_rests_on_identity_is_found() {
-    finds(ByIdentity::new, "the state of a second instance");
+  void an_order_that_depends_on_identity_hashes_is_found() {
+    assertDetects(ByIdentity::new, "the state of a second instance");
   }
 
   private static final class ByIdentity extends Words {
@@ -158,14 +158,14 @@ class DeterminismTest {
   }
 
   @Test
-  void an_order_of_a_hash_map_that_a_restore_changes_is_found() {
-    finds(
+  void a_hash_map_whose_order_changes_on_restore_is_found() {
+    assertDetects(
         () -> {
           Words words =
               new Words() {
                 @Override
                 public void restore(InputStream in) throws IOException {
-                  counts = new HashMap<>(); // smaller, so that keys stand in another order
+                  counts = new HashMap<>(); // a smaller table changes the iteration order
                   read(in);
                 }
               };
@@ -176,8 +176,8 @@ class DeterminismTest {
   }
 
   @Test
-  void what_a_snapshot_forgets_is_missed_later() {
-    finds(
+  void a_field_missing_from_the_snapshot_is_found() {
+    assertDetects(
         () ->
             new Words() {
               private long all;
@@ -193,8 +193,8 @@ class DeterminismTest {
   }
 
   @Test
-  void what_a_restore_leaves_behind_shows() {
-    finds(
+  void a_restore_that_keeps_old_state_is_found() {
+    assertDetects(
         () ->
             new Words() {
               @Override
@@ -207,7 +207,7 @@ class DeterminismTest {
 
   @Test
   void a_snapshot_that_changes_the_state_is_found() {
-    finds(
+    assertDetects(
         () ->
             new Words() {
               @Override
@@ -220,8 +220,8 @@ class DeterminismTest {
   }
 
   @Test
-  void a_result_that_is_written_over_is_found() {
-    finds(
+  void a_reused_result_array_is_found() {
+    assertDetects(
         () ->
             new Words() {
               private final byte[] answer = new byte[1];
@@ -237,7 +237,7 @@ class DeterminismTest {
 
   @Test
   void a_command_that_is_changed_is_found() {
-    finds(
+    assertDetects(
         () ->
             new Words() {
               @Override
@@ -250,8 +250,8 @@ class DeterminismTest {
   }
 
   @Test
-  void a_restore_that_does_not_read_all_is_found() {
-    finds(
+  void a_restore_that_leaves_bytes_unread_is_found() {
+    assertDetects(
         () ->
             new Words() {
               @Override
@@ -264,14 +264,14 @@ class DeterminismTest {
   }
 
   @Test
-  void what_differs_in_another_jvm_only_is_found_there() {
+  void use_of_the_default_locale_is_found_in_another_jvm() {
     Determinism.check(ByLocale::new, COMMANDS);
     assertThatThrownBy(() -> Determinism.checkInOtherProcess(ByLocale.class, COMMANDS))
         .isInstanceOf(DeterminismViolation.class)
         .hasMessageContaining("the result in another process");
   }
 
-  /** Capital letters, as the machine's own language has them: the Turkish i has a dot. */
+  /** Converts to upper case in the default locale. In Turkish, i becomes a dotted capital I. */
   private static final class ByLocale extends Words {
     @Override
     public byte[] apply(long index, byte[] command) {
@@ -288,7 +288,7 @@ class DeterminismTest {
     }
   }
 
-  private static void names(Supplier<StateMachine> machine, String report) {
+  private static void assertReports(Supplier<StateMachine> machine, String report) {
     assertThatThrownBy(() -> Determinism.check(machine, COMMANDS.subList(0, 2)))
         .isInstanceOf(DeterminismViolation.class)
         .hasMessage(report)
@@ -297,8 +297,8 @@ class DeterminismTest {
   }
 
   @Test
-  void an_exception_of_apply_is_told_with_the_command() {
-    names(
+  void an_exception_in_apply_is_reported_with_the_command() {
+    assertReports(
         () ->
             new Throwing() {
               @Override
@@ -313,8 +313,8 @@ class DeterminismTest {
   }
 
   @Test
-  void an_exception_of_write_snapshot_is_told_with_the_command() {
-    names(
+  void an_exception_in_write_snapshot_is_reported_with_the_command() {
+    assertReports(
         () ->
             new Throwing() {
               @Override
@@ -328,8 +328,8 @@ class DeterminismTest {
   }
 
   @Test
-  void an_exception_of_restore_is_told_with_the_snapshot_and_the_instance() {
-    names(
+  void an_exception_in_restore_is_reported_with_the_snapshot_and_the_instance() {
+    assertReports(
         () ->
             new Throwing() {
               @Override
@@ -342,12 +342,12 @@ class DeterminismTest {
   }
 
   @Test
-  void a_result_that_is_missing_is_told_with_the_command() {
-    finds(
+  void a_null_result_is_reported_with_the_command() {
+    assertDetects(
         () ->
             new Words() {
               @Override
-              @SuppressWarnings("NullAway") // as an application without null checks does it
+              @SuppressWarnings("NullAway") // imitates an application without null checks
               public byte[] apply(long index, byte[] command) {
                 return null;
               }
@@ -356,7 +356,7 @@ class DeterminismTest {
   }
 
   @Test
-  void nothing_to_check_is_refused() {
+  void an_empty_list_of_commands_is_refused() {
     assertThatThrownBy(() -> Determinism.check(Words::new, List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("without commands nothing is checked: give some hundreds");

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A state that nobody sees in the results is found to differ by its hash. */
+/** Members detect diverged states by their hashes, even if all results are equal. */
 class DifferentStateTest {
 
   private record Machine(long hashOfState) implements StateMachine {
@@ -25,7 +25,7 @@ class DifferentStateTest {
   }
 
   @Test
-  void the_entry_at_which_it_was_looked_at_is_named_on_both_members() {
+  void leader_and_follower_report_the_index_at_which_their_hashes_differ() {
     Cluster cluster = RaftTestKit.of(() -> new Machine(7)).settings(Cluster.SETTINGS).start();
     String leader = cluster.awaitLeader();
     String odd = cluster.others(leader).get(0);

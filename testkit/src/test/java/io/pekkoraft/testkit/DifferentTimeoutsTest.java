@@ -15,7 +15,7 @@ class DifferentTimeoutsTest {
 
   private final Cluster cluster = Cluster.of(3, OLD, 1);
 
-  /** The simulator also checks at each step that no lease holds beside a later leader. */
+  /** The simulator also checks at each step that no lease is valid once a later leader exists. */
   @Test
   void no_successor_is_elected_while_the_lease_of_an_isolated_leader_lasts() {
     String leader = cluster.awaitLeader();

@@ -48,7 +48,7 @@ final class DowningSwarm {
   private static final NodeSettings SETTINGS =
       new NodeSettings(INTERVAL, Duration.ofSeconds(1), 0.1, 16, 4096, 4, 1024, 30_000, 2_000, 400);
 
-  /** From this seed on, the voters only grant leases, and are no nodes of the Cluster. */
+  /** From this seed on, the voters only grant leases, and do not belong to the Cluster. */
   static final long FIRST_SEED_WITH_OUTSIDE_VOTERS = 1_000_000;
 
   private final boolean hasOutsideVoters;
@@ -56,7 +56,7 @@ final class DowningSwarm {
   private final Simulator simulation;
   private final Map<SimulatedMember, Arbiter> arbiters = new HashMap<>();
 
-  /** The latest run on each machine, by its index. */
+  /** The most recently started node on each machine, by machine index. */
   private final Map<Integer, SimulatedClusterNode> nodes = new TreeMap<>();
 
   private final Map<String, SimulatedClusterNode> byAddress = new HashMap<>();
@@ -70,7 +70,7 @@ final class DowningSwarm {
   /** True between the end of one epoch and the beginning of the next. */
   private boolean isRestoring;
 
-  /** It freezes after its next report, so that the verdict waits for it. */
+  /** The node to freeze after its next report, so that it handles the verdict late. */
   private @Nullable SimulatedClusterNode freezing;
 
   private boolean calm;
@@ -99,7 +99,7 @@ final class DowningSwarm {
 
   /**
    * @return the expulsions of the run
-   * @throws InvariantViolation if a promise was broken
+   * @throws InvariantViolation if an invariant was violated
    */
   static List<Expulsion> run(long seed) {
     return new DowningSwarm(seed, false).run();
@@ -122,7 +122,7 @@ final class DowningSwarm {
       if (random.nextInt(20) == 0) {
         beginEpoch();
       } else {
-        strike(anyNode());
+        injectFault(anyNode());
       }
     }
     calm = true;
@@ -147,7 +147,7 @@ final class DowningSwarm {
 
   // --- faults
 
-  private void strike(SimulatedClusterNode node) {
+  private void injectFault(SimulatedClusterNode node) {
     if (node.isAlive() && needsRestart(node)) {
       restart(node);
       return;
@@ -216,8 +216,7 @@ final class DowningSwarm {
   }
 
   /**
-   * The members restart in a new epoch, whose table has lost some or all of its past. The simulated
-   * group cannot go back, so commands undo that past while no arbiter works.
+   * Restarts the members in a new epoch, whose table has lost some or all changes. The simulated group cannot be restored, so commands undo those changes while the arbiters are inactive.
    */
   private void beginEpoch() {
     isRestoring = true;
@@ -286,7 +285,7 @@ final class DowningSwarm {
     }
   }
 
-  /** The connections show a crash. */
+  /** The arbiter's view of its process. A crashed node appears as a refused connection. */
   private final class ArbiterProcess implements ArbiterPort {
     private final SimulatedMember member;
     private final Configuration voters;
@@ -336,7 +335,7 @@ final class DowningSwarm {
     if (leadership != null) {
       for (TableCommand command : arbiter.tick(leadership, machine.localNanos())) {
         if (command instanceof TableCommand.Assign assign && !assign.owner().isEmpty()) {
-          checkStopped(assign.holder().life(), epoch); // It could be committed at once.
+          checkStopped(assign.holder().life(), epoch); // The expulsion could commit at once.
         }
         machine.later(
             random.nextLong(random.nextInt(5) == 0 ? SECOND : SECOND / 1000),

@@ -35,7 +35,7 @@ class DowningSwarmTest {
 
   @Test
   @Tag("sweep")
-  void voters_outside_the_cluster_end_no_node_when_they_are_cut_from_all() {
+  void no_node_is_downed_when_all_nodes_lose_contact_with_voters_outside_the_cluster() {
     List<Expulsion> all =
         LongStream.range(0, Long.getLong("raft.downing.seeds", 60) / 6)
             .mapToObj(i -> DowningSwarm.run(DowningSwarm.FIRST_SEED_WITH_OUTSIDE_VOTERS + i))
@@ -47,7 +47,7 @@ class DowningSwarmTest {
 
   @Test
   @Tag("sweep")
-  void the_same_holds_with_three_voters_in_a_cluster_of_fifty() {
+  void the_invariants_hold_with_three_voters_in_a_cluster_of_fifty() {
     for (long seed = 1; seed <= Long.getLong("raft.downing.seeds", 60) / 20; seed++) {
       assertThat(DowningSwarm.runLarge(seed)).isNotEmpty();
     }

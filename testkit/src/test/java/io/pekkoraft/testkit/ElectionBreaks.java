@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Terms, votes, leaders, boot ids and leaderships, broken one by one. */
+/** Violates each invariant on elections, boot ids and leadership, for {@link InvariantsTest}. */
 final class ElectionBreaks {
   private ElectionBreaks() {}
 
@@ -36,7 +36,7 @@ final class ElectionBreaks {
     g.invariants.observerOf(g.follower).roleChanged(from, to, term, "broken");
   }
 
-  /** What is handled changes the term, whatever it was. */
+  /** Pretends that the member advanced its term while handling the message. */
   private static void handleAndAdvance(BrokenGroup g, SimulatedMember node, Envelope envelope) {
     g.invariants.arrives(node, envelope);
     g.advance(node);

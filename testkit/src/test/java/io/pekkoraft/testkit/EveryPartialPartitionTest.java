@@ -15,12 +15,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Every undirected graph of the links between five members, 1,024 of them, put in place for 20
- * seconds while a leader leads. Where it keeps a quorum, nothing happens to it: it leads on in its
- * term and commits in each second (L7). Where it does not, and another can win, that one leads in
- * time and goes on (L1, L2, L7): once while all logs are the same, and once with a command that the
- * leader could bring to one other at most. Where nobody can win, no promise is made but that of
- * safety. When the links are well again, all is (L1 to L5).
+ * Tries all 1,024 undirected graphs of the links between five members, each for 20 seconds.
+ *
+ * <ul>
+ * <li>A leader that still reaches a quorum keeps its term and commits in every second (L7).
+ * <li>Otherwise, if another member can win, a successor is elected in time and stays (L1, L2, L7). This runs once with equal logs, and once after a command that reached at most one follower.
+ * <li>If no member can win, only safety is checked.
+ * </ul>
+ *
+ * <p>In the last two cases, the group must recover when the links heal (L1 to L5).
  */
 @Tag("sweep")
 class EveryPartialPartitionTest {
@@ -28,16 +31,16 @@ class EveryPartialPartitionTest {
   private static final int LINKS = MEMBERS * (MEMBERS - 1) / 2;
   private static final int SECONDS = 20;
 
-  /** One for all: until the links are cut, all runs are the same, and so is the leader. */
+  /** All graphs use one seed, so they have the same leader when the links are cut. */
   private static final long SEED = 1;
 
-  /** Enough for a command to be wherever it can get, and too short for an election. */
-  private static final Duration ON_ITS_WAY = Duration.ofMillis(100);
+  /** Long enough to replicate a command, but too short for an election. */
+  private static final Duration REPLICATION_TIME = Duration.ofMillis(100);
 
   private int undisturbed;
   private int lost;
-  private int followed;
-  private int followedWithNewerLogs;
+  private int replaced;
+  private int replacedWithNewerLogs;
 
   @Test
   void no_partial_partition_disturbs_a_leader_that_keeps_a_quorum() {
@@ -47,13 +50,13 @@ class EveryPartialPartitionTest {
     report("Stable partial partitions", "undirected graphs on five members", "a quorum");
     assertThat(undisturbed + lost).isEqualTo(1024);
     assertThat(undisturbed).as("the leader has two links or more of four").isEqualTo(704);
-    assertThat(followed).as("not all others have one link at most").isEqualTo(320 - 26);
-    assertThat(followedWithNewerLogs)
+    assertThat(replaced).as("not all others have one link at most").isEqualTo(320 - 26);
+    assertThat(replacedWithNewerLogs)
         .as("the only one with a newer log has a link more, or three of the others have two")
         .isEqualTo(54 + 4 * 60);
   }
 
-  /** One way and the other are links of their own; 4,096 graphs, too many for every build. */
+  /** Cuts each direction separately. The 4,096 graphs are too many to run in every build. */
   @Test
   @EnabledIfSystemProperty(named = "raft.directed", matches = "true")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -64,8 +67,8 @@ class EveryPartialPartitionTest {
     report("Stable one-way partitions", "directed graphs on four members", "a quorum, both ways");
     assertThat(undisturbed + lost).isEqualTo(4096);
     assertThat(undisturbed).as("two or three of three links, both ways").isEqualTo(64 * 10);
-    assertThat(followed).isPositive();
-    assertThat(followedWithNewerLogs).isPositive();
+    assertThat(replaced).isPositive();
+    assertThat(replacedWithNewerLogs).isPositive();
   }
 
   private void report(String title, String graphs, String quorum) {
@@ -74,8 +77,8 @@ class EveryPartialPartitionTest {
         .add("in which the leader keeps " + quorum, undisturbed)
         .add("seconds of each, with writes", SECONDS)
         .add("changes of leaders in them", 0)
-        .add("in which it does not, and another can win, and leads in time", followed)
-        .add("the same after a command that not all have", followedWithNewerLogs)
+        .add("in which it does not, and another can win, and leads in time", replaced)
+        .add("the same after a command that not all have", replacedWithNewerLogs)
         .write();
   }
 
@@ -87,14 +90,14 @@ class EveryPartialPartitionTest {
       return;
     }
     lost++;
-    followed += run.isFollowed() ? 1 : 0;
+    replaced += run.isLeaderReplaced() ? 1 : 0;
     Run busy = new Run(members, graph, directed);
     busy.simulation.operations().propose(busy.leader, 16, Duration.ofSeconds(1));
-    busy.simulation.elapse(ON_ITS_WAY);
-    followedWithNewerLogs += busy.isFollowed() ? 1 : 0;
+    busy.simulation.elapse(REPLICATION_TIME);
+    replacedWithNewerLogs += busy.isLeaderReplaced() ? 1 : 0;
   }
 
-  /** A leader leads, all have what it has, and then all links are cut but those of a graph. */
+  /** A group that elects a leader, converges, and then keeps only the links of a graph. */
   private static final class Run {
     final Simulator simulation;
     final PartialPartition partition;
@@ -116,7 +119,7 @@ class EveryPartialPartitionTest {
       cut(graph, directed);
     }
 
-    /** A bit for each link that is left: for both directions of a pair, or for each. */
+    /** Cuts each link whose bit is 0. A directed graph has one bit for each direction. */
     private void cut(int graph, boolean directed) {
       int link = 0;
       for (SimulatedMember one : simulation.nodes()) {
@@ -133,10 +136,10 @@ class EveryPartialPartitionTest {
       }
     }
 
-    /** Whether another can win; then it does, and leads until the links are well again. */
-    boolean isFollowed() {
-      boolean followed = partition.canAnybodyWin();
-      if (followed) {
+    /** Returns whether another member can win. If so, checks that a successor is elected and stays. */
+    boolean isLeaderReplaced() {
+      boolean replaced = partition.canAnybodyWin();
+      if (replaced) {
         SimulatedMember next = partition.awaitLeader();
         assertThat(next).isNotEqualTo(leader);
         partition.holds(next, SECONDS);
@@ -145,7 +148,7 @@ class EveryPartialPartitionTest {
       }
       simulation.network().healAll();
       new Recovery(simulation).check(() -> {});
-      return followed;
+      return replaced;
     }
   }
 }

@@ -33,13 +33,13 @@ class EverySlownessTest {
   private static final NodeSettings SETTINGS = Cluster.SETTINGS.with(TIMEOUT.dividedBy(4), TIMEOUT);
   private static final int SPEEDS = 4;
 
-  /** In timeouts. A round lasts up to 16, and a split vote costs one round. */
+  /** The time allowed for an election, in timeouts. A round lasts up to 16 timeouts, and a split vote costs one round. */
   private static final int ELECTION_LIMIT = 300;
 
-  /** In timeouts: longer than any round, so that every member has had its chance to disturb. */
+  /** How many timeouts a leader must last. This exceeds any round that could disrupt it. */
   private static final int TENURE = 17;
 
-  /** Each member's flush and the delay of the link between the other two, in one order of names. */
+  /** Varies each member's flush time and each link's delay, and skips symmetric cases. */
   @Test
   void three_members_elect_a_leader_and_keep_it() {
     for (int[] speeds : combinations(6)) {
@@ -55,7 +55,7 @@ class EverySlownessTest {
     }
   }
 
-  /** The delays of both directions, both flushes, and whether only one of the two can win. */
+  /** Varies the delay in each direction, both flush times, and whether one member lags. */
   @Test
   void two_members_replace_their_leader() {
     for (int[] speeds : combinations(4)) {
@@ -94,11 +94,10 @@ class EverySlownessTest {
   }
 
   /**
-   * The group is slow in every way, elects a leader, and is fast again. Its next election is as
-   * quick as ever, and also the one after an outage.
+   * The group elects a leader while its links and disks are slow, and then becomes fast again. Later rounds have the normal length, even after an outage.
    */
   @Test
-  void a_leader_ends_the_lengthening() {
+  void electing_a_leader_resets_the_length_of_rounds() {
     for (int[] speeds : combinations(2)) {
       Run run = new Run(3, speeds);
       run.slowAll(speeds[0], speeds[1]);
@@ -109,7 +108,7 @@ class EverySlownessTest {
     }
   }
 
-  /** The outage begins after each number of events, from the start until there is a leader. */
+  /** Tries an outage after every event between the start and the first leader's commit. */
   @Test
   void an_outage_alone_never_lengthens_a_round() {
     for (int seed = 0; seed < 10; seed++) {
@@ -124,7 +123,7 @@ class EverySlownessTest {
     }
   }
 
-  /** A paused member answers many expired rounds at once, which is one late answer. */
+  /** A resumed member answers many expired rounds at once. That counts as one late answer. */
   @Test
   void the_answers_of_a_member_that_was_paused_double_a_round_only_once() {
     for (int timeouts = 0; timeouts < 30; timeouts++) {
@@ -209,7 +208,7 @@ class EverySlownessTest {
       }
     }
 
-    /** An election that began before the first leader was heard may still depose that one. */
+    /** Allows one change of leader, because an election that was already running may depose the first. */
     SimulatedMember awaitLastingLeader() {
       for (int leaders = 0; leaders < 2; leaders++) {
         must("a leader emerges", ELECTION_LIMIT, this::hasCommittedLeader);
@@ -231,7 +230,7 @@ class EverySlownessTest {
     }
 
     /**
-     * Cuts all links for a long time. All rounds, during it and after it, have the usual length.
+     * Cuts all links for a long time, and checks that rounds keep their normal length.
      */
     void outlastOutage() {
       for (int i = 0; i < 3; i++) {

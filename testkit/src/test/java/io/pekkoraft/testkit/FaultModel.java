@@ -5,14 +5,13 @@ import io.pekkoraft.testkit.fault.StepKind;
 import java.util.List;
 
 /**
- * The fault model, row by row: what counts that a row was exercised here, or where it is exercised
- * instead.
+ * Lists the faults that the library must tolerate. Each row names the counters that show that the simulation injected the fault, or the other tests that cover it.
  */
 final class FaultModel {
 
   /**
-   * @param counters each of which must have counted often; empty if the row does not apply here
-   * @param elsewhere then, who looks after it
+   * @param counters must each reach a minimum; empty if the fault is not simulated
+   * @param elsewhere the tests that cover a fault that is not simulated, or why none does
    */
   record Row(String fault, List<Enum<?>> counters, String elsewhere) {}
 
@@ -112,8 +111,7 @@ final class FaultModel {
           elsewhere("1.7 thousands of groups", "not in one group's simulation"));
 
   /**
-   * What the protocol must have been brought to, in runs that are many enough: of faults that led
-   * to none of this, the invariants would say nothing.
+   * The situations that a full sweep must reach. The invariants prove nothing about a situation that never occurs.
    */
   static final List<Kind> SITUATIONS =
       List.of(

@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the fault model says of other tests is so. */
+/** Checks the references from {@link FaultModel} to other tests. */
 class FaultModelTest {
   private static final Pattern TEST = Pattern.compile("[A-Z]\\w+(?:Test|IT)\\b");
 
   @Test
-  void every_test_that_is_named_is_there() throws IOException {
+  void every_named_test_exists() throws IOException {
     Set<String> named = new TreeSet<>();
     for (FaultModel.Row row : FaultModel.ROWS) {
       Matcher tests = TEST.matcher(row.elsewhere());
@@ -28,7 +28,7 @@ class FaultModelTest {
   }
 
   @Test
-  void a_row_is_counted_or_says_where_it_is_looked_after() {
+  void each_row_has_either_counters_or_a_reference() {
     assertThat(FaultModel.ROWS)
         .allMatch(row -> row.counters().isEmpty() != row.elsewhere().isEmpty());
   }

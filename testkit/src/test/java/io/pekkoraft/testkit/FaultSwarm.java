@@ -13,12 +13,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * One random run: a {@link Plan} says how large the group is and what happens when; faults come for
- * a while; then all is calm, and the group has to recover.
+ * One random run of a group. A {@link Plan} gives the group's size and the schedule of faults. After the faults end, the group must recover.
  */
 public final class FaultSwarm {
 
-  /** How a run went; that it returned says that no invariant was violated. */
+  /** The statistics of a run that violated no invariant. */
   public record Result(
       long seed,
       long events,
@@ -27,7 +26,7 @@ public final class FaultSwarm {
       long operations,
       Counters counters) {}
 
-  private static final Duration WHOLE_WITHIN = Duration.ofSeconds(60);
+  private static final Duration READMISSION_TIMEOUT = Duration.ofSeconds(60);
 
   private final Plan plan;
   private final Simulator simulation;
@@ -36,22 +35,22 @@ public final class FaultSwarm {
   private boolean clients = true;
 
   private FaultSwarm(Plan plan, String replay) {
-    SwarmSetup surroundings = SwarmSetup.of(plan.seed());
+    SwarmSetup setup = SwarmSetup.of(plan.seed());
     this.plan = plan;
     this.simulation =
         CheckedSimulator.of(
             plan.members(),
             SwarmSetup.witnesses(plan.seed(), plan.members()),
             0,
-            surroundings.settings().with(SwarmSetup.autopilot(plan.seed(), plan.members())),
-            surroundings.drift(),
+            setup.settings().with(SwarmSetup.autopilot(plan.seed(), plan.members())),
+            setup.drift(),
             plan.chanceSeed(),
             replay);
     this.world = new SwarmWorld(simulation);
     this.upgrade = new RollingUpgrade(simulation, world, plan.seed());
-    surroundings.prepare(simulation);
+    setup.prepare(simulation);
     SwarmSetup.chooseStates(plan.seed(), simulation);
-    if (surroundings.drift() > 0) {
+    if (setup.drift() > 0) {
       simulation
           .counters()
           .add(
@@ -64,21 +63,21 @@ public final class FaultSwarm {
   /**
    * Runs a seed.
    *
-   * @param replay the command that runs it again, for the report
-   * @throws InvariantViolation if something happened that must not, or nothing happened that must
+   * @param replay the command that repeats the run, shown in a failure report
+   * @throws InvariantViolation if a safety or liveness check fails
    */
   public static Result run(long seed, String replay) {
     return Pictures.ofSimulator("faults-" + seed, prepare -> run(seed, replay, prepare));
   }
 
   /**
-   * @param tamper breaks something on purpose, before the start
+   * @param tamper modifies the simulator before the run starts
    */
   static Result run(long seed, String replay, Consumer<Simulator> tamper) {
     return run(Plan.of(seed), replay, tamper);
   }
 
-  /** The same, with a plan that may have been changed. */
+  /** Runs a given plan, such as a shrunk one. */
   static Result run(Plan plan, String replay, Consumer<Simulator> tamper) {
     FaultSwarm swarm = new FaultSwarm(plan, replay);
     tamper.accept(swarm.simulation);
@@ -119,10 +118,10 @@ public final class FaultSwarm {
     if (upgrades) {
       upgrade.finish();
     }
-    awaitWhole();
+    awaitReadmissions();
     if (plan.readmits()) {
       new OlderCopy(simulation, world.members(), plan.seed()).check();
-      awaitWhole();
+      awaitReadmissions();
     }
     boolean witnesses = simulation.hasWitnesses();
     if (plan.seed() % 8 == 3 && !witnesses && !autopilot) {
@@ -141,7 +140,7 @@ public final class FaultSwarm {
       new PartialPartition(simulation, plan.seed()).check();
     }
     checkCopies();
-    // A new phase comes last, so that whatever a seed stood for before stays the same.
+    // Add new phases at the end, so that existing seeds keep their earlier phases unchanged.
     new DeposedLeader(simulation, plan.seed()).check();
   }
 
@@ -153,10 +152,11 @@ public final class FaultSwarm {
       write();
       new OlderCopy(simulation, world.members(), plan.seed()).check();
       clients = false;
-      awaitWhole();
+      awaitReadmissions();
     }
     if (simulation.settings().autopilot().equals(AutopilotSettings.OFF)) {
-      new SecondProcess(simulation, plan.seed()).check(); // else its member is taken for gone
+      // The autopilot would treat the duplicated member as absent.
+      new SecondProcess(simulation, plan.seed()).check();
     }
   }
 
@@ -184,13 +184,13 @@ public final class FaultSwarm {
     }
   }
 
-  private void awaitWhole() {
-    if (!simulation.await(world.members()::areWhole, WHOLE_WITHIN)) {
+  private void awaitReadmissions() {
+    if (!simulation.await(world.members()::areWhole, READMISSION_TIMEOUT)) {
       throw simulation
           .invariants()
           .violation(
               "L9 a member that lost its disk comes back",
-              simulation.configuration() + " after " + WHOLE_WITHIN);
+              simulation.configuration() + " after " + READMISSION_TIMEOUT);
     }
   }
 

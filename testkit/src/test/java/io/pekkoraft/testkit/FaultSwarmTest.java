@@ -14,14 +14,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Random runs under faults. {@code -Draft.swarm.seeds=N} runs N of them, {@code
- * -Draft.seed.first=S} from S on, and {@code -Draft.minutes=M} goes on for so long. With {@code
- * -Draft.seed.step=8} it runs every eighth, so from 6 on all those in which clients read all the
- * time.
+ * Random runs under faults. {@code -Draft.swarm.seeds=N} sets the number of seeds, {@code -Draft.seed.first=S} the first seed, and {@code -Draft.minutes=M} a duration. {@code -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, that selects the runs in which clients read continuously.
  */
 @Tag("slow")
 class FaultSwarmTest {
-  /** So many show each class of faults often enough. */
+  /** The number of seeds needed for every class of faults to occur often enough. */
   private static final int ENOUGH_SEEDS = 600;
 
   private static final int SEEDS = Integer.getInteger("raft.swarm.seeds", ENOUGH_SEEDS);
@@ -29,16 +26,15 @@ class FaultSwarmTest {
   private static final int MINUTES = Integer.getInteger("raft.minutes", 0);
   private static final int SAMPLE = Math.max(8, SEEDS / 100);
 
-  /** Of those that every build runs. */
-  private static final int SOME = 40;
+  /** The number of seeds in the short sweep. */
+  private static final int SHORT_SWEEP_SEEDS = 40;
 
   /**
-   * The least that each class of faults must have counted in a run of all seeds; in one of many
-   * more, one for each of so many seeds.
+   * How often each class of faults must occur in a full sweep. Longer sweeps need one occurrence per {@link #SEEDS_PER_OCCURRENCE} seeds.
    */
-  private static final int OFTEN_ENOUGH = 10;
+  private static final int MIN_OCCURRENCES = 10;
 
-  private static final int SEEDS_FOR_ONE = 50;
+  private static final int SEEDS_PER_OCCURRENCE = 50;
 
   private static final long ENOUGH_READS = 200_000;
 
@@ -47,13 +43,13 @@ class FaultSwarmTest {
   @Test
   @Tag("sweep")
   void some_random_faults_break_no_invariant_and_the_group_recovers() throws InterruptedException {
-    new SeedRuns(FIRST, SOME, 0).run();
+    new SeedRuns(FIRST, SHORT_SWEEP_SEEDS, 0).run();
   }
 
-  /** With all seeds, each class of faults is there often enough. */
+  /** The full sweep also checks that each class of faults occurs often enough. */
   @Test
   @Tag("sweep")
-  @Timeout(value = 30, unit = TimeUnit.HOURS) // two minutes, unless more is asked for
+  @Timeout(value = 30, unit = TimeUnit.HOURS) // the default seeds take two minutes
   void random_faults_break_no_invariant_and_the_group_recovers() throws InterruptedException {
     SeedRuns runs = new SeedRuns(FIRST, SEEDS, TimeUnit.MINUTES.toNanos(MINUTES));
     runs.run();
@@ -72,10 +68,10 @@ class FaultSwarmTest {
         .add("events a second and thread, on a machine that did other things too", runs.rate())
         .write();
     if (runs.seeds() < ENOUGH_SEEDS) {
-      return; // too few for every class of faults
+      return; // too few seeds to cover every class of faults
     }
     assertThat(counters.get(Counters.Kind.READ_ANSWERED)).isGreaterThan(ENOUGH_READS);
-    long enough = Math.max(OFTEN_ENOUGH, runs.seeds() / SEEDS_FOR_ONE);
+    long enough = Math.max(MIN_OCCURRENCES, runs.seeds() / SEEDS_PER_OCCURRENCE);
     for (FaultModel.Row row : FaultModel.ROWS) {
       for (Enum<?> counter : row.counters()) {
         assertThat(counters.get(counter))
@@ -94,7 +90,7 @@ class FaultSwarmTest {
     return FaultModel.ROWS.stream()
         .flatMap(row -> row.counters().stream())
         .distinct()
-        .filter(counter -> counters.get(counter) >= OFTEN_ENOUGH)
+        .filter(counter -> counters.get(counter) >= MIN_OCCURRENCES)
         .count();
   }
 
@@ -110,7 +106,7 @@ class FaultSwarmTest {
   }
 
   @Test
-  void a_plan_survives_being_written() {
+  void a_printed_plan_parses_to_an_equal_plan() {
     for (long seed = FIRST; seed < FIRST + 20; seed++) {
       Plan plan = Plan.of(seed);
       assertThat(Plan.parse(plan.toString())).isEqualTo(plan);
@@ -118,7 +114,7 @@ class FaultSwarmTest {
   }
 
   @Test
-  void what_once_failed_fails_no_more() throws IOException {
+  void plans_that_once_failed_now_pass() throws IOException {
     List<String> lines = Files.readAllLines(Path.of("src/test/resources/swarm/failures.txt"));
     List<String> plans = lines.stream().filter(line -> !line.startsWith("#")).toList();
     for (String text : plans) {

@@ -18,21 +18,20 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What a member has forwarded takes effect once, whatever becomes of its leader. */
+/** A forwarded request takes effect at most once, even if the leader changes. */
 class ForwardedOnceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Cluster cluster = Cluster.of(3);
 
   /**
-   * A member that alone cannot apply a command gets a state that is newer than its log. The entry
-   * of its own client, which the state holds, comes last; the leader's answer never does.
+   * A follower cannot apply a command, so it fetches a state that is ahead of its log. That state includes a request that the follower has forwarded. The request's entry arrives after the state, and the leader's reply is lost.
    */
   @Test
-  void a_request_that_a_received_state_holds_is_not_proposed_again() {
+  void a_request_included_in_a_fetched_state_is_not_proposed_again() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
-    Hold<HeartbeatReply> needs = cluster.hold(HeartbeatReply.class, member, leader);
+    Hold<HeartbeatReply> heartbeatReplies = cluster.hold(HeartbeatReply.class, member, leader);
     Operation poison = cluster.propose(leader);
     cluster.simulator().poison().add(poison.id(), cluster.member(member));
     cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
@@ -42,7 +41,7 @@ class ForwardedOnceTest {
     Hold<ForwardReply> answer = cluster.hold(ForwardReply.class, leader, member);
     Operation forwarded = cluster.propose(member);
     cluster.await("it is done", TIMEOUT, () -> !answer.messages().isEmpty());
-    needs.end();
+    heartbeatReplies.end();
     SnapshotPart part;
     SnapshotDescriptor snapshot;
     do {
@@ -62,9 +61,9 @@ class ForwardedOnceTest {
     cluster.awaitConverged();
   }
 
-  /** Its leader gave the leadership away and got it back before the request to skip came. */
+  /** The leader transfers its leadership and regains it before the skip request arrives. */
   @Test
-  void a_request_to_skip_a_command_is_taken_in_its_own_term_or_never() {
+  void a_forwarded_skip_request_is_accepted_only_in_its_own_term() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
     String next = cluster.others(leader).get(1);
@@ -72,7 +71,7 @@ class ForwardedOnceTest {
     cluster.simulator().poison().add(poison.id(), null);
     cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
     StoppedApplying stopped = Objects.requireNonNull(cluster.status(member).stopped());
-    cluster.elapse(500); // until the leader has heard which snapshots there are
+    cluster.elapse(500); // until the leader knows the members' snapshot indexes
 
     Hold<ForwardProposal> request = cluster.hold(ForwardProposal.class, member, leader);
     SkipOperation skip =

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What an application hears of its group. */
+/** Tests the events that a group publishes to its subscribers. */
 class GroupEventsTest {
   private final Cluster cluster = RaftTestKit.of(Ledger::new).start();
 
@@ -24,7 +24,7 @@ class GroupEventsTest {
   }
 
   @Test
-  void a_leader_that_is_cut_off_hears_that_it_leads_no_more_and_who_does_then() {
+  void an_isolated_leader_publishes_its_loss_of_leadership_and_then_the_new_leader() {
     String old = cluster.awaitLeader();
     cluster.awaitConverged();
     List<GroupEvent> heard = heardBy(old);
@@ -51,9 +51,9 @@ class GroupEventsTest {
             });
   }
 
-  /** Nobody else was elected meanwhile: only the member itself had looked for a leader. */
+  /** The leader and the term stay the same, although the follower has timed out. */
   @Test
-  void a_follower_that_was_cut_off_hears_the_same_leader_again() {
+  void a_reconnected_follower_publishes_the_same_leader_again() {
     String leader = cluster.awaitLeader();
     cluster.awaitConverged();
     String follower = cluster.others(leader).get(0);

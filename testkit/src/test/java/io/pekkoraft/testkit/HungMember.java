@@ -11,18 +11,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * L8: one member's disk or state machine hangs, the others are a majority and well: the group takes
- * writes all the while, more than any log has room for.
+ * Checks L8: while one member's disk or state machine hangs, a healthy majority keeps committing, even when the writes exceed the log's size limit.
  */
 final class HungMember {
-  private static final int ROOMS = 6;
-  private static final int MOST_ROOMS = 4;
-  private static final int MOST_BYTES = 16 * 1024;
+  private static final int LOG_SIZES_WRITTEN = 6;
+  private static final int MAX_LOG_SIZES_RETAINED = 4;
+  private static final int MAX_COMMAND_BYTES = 16 * 1024;
   private static final Duration GAP = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final long LONGEST_NANOS = 30_000_000_000L;
 
-  /** Until the leader hands over; until another one is elected, if that fails; until it commits. */
+  /** Allows for a handover, an election if the handover fails, and the first commit. */
   private static final int LONGEST_GAP_ELECTION_TIMEOUTS = 10 + 8;
 
   private final Simulator simulation;
@@ -33,12 +32,12 @@ final class HungMember {
     this.random = new SplittableRandom(seed);
   }
 
-  /** Nothing else may be wrong. Afterwards that is over too. */
+  /** Runs the scenario on a healthy group, and then releases the hung member. */
   void check() {
     awaitLostStates();
-    SimulatedMember hung = any();
-    long well = simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
-    if (hung.isOut() || well < simulation.configuration().quorum()) {
+    SimulatedMember hung = chooseMember();
+    long healthy = simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
+    if (hung.isOut() || healthy < simulation.configuration().quorum()) {
       return;
     }
     int what = random.nextInt(3);
@@ -58,8 +57,7 @@ final class HungMember {
   }
 
   /**
-   * A member that has lost its database is not well before it has another member's state, and the
-   * state machine that is to hang may be the only one that can write it.
+   * Waits until members that lost their databases have fetched a state. The member that is about to hang may be their only source.
    */
   private void awaitLostStates() {
     Invariants invariants = Invariants.of(simulation);
@@ -74,8 +72,8 @@ final class HungMember {
     }
   }
 
-  /** Mostly the leader: there it hurts. */
-  private SimulatedMember any() {
+  /** Prefers the leader, because a hung leader is the hardest case. */
+  private SimulatedMember chooseMember() {
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && random.nextInt(4) > 0) {
         return node;
@@ -84,7 +82,7 @@ final class HungMember {
     return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
   }
 
-  /** A state machine that hangs keeps nobody from following the leader. */
+  /** Checks that a member still answers the leader while its state machine hangs. */
   void requireAnswers(SimulatedMember hung) {
     boolean follows =
         simulation.await(
@@ -103,11 +101,11 @@ final class HungMember {
             .anyMatch(known -> known.member().equals(member.id()) && known.answers());
   }
 
-  /** Of what comes while its state machine hangs it keeps as much as its log may take. */
+  /** Checks that the entries which a hung member keeps in memory stay bounded. */
   void requireBounded(SimulatedMember hung) {
     NodeSettings settings = simulation.settings();
     long most =
-        (MOST_ROOMS * settings.retainedLogBytes())
+        (MAX_LOG_SIZES_RETAINED * settings.retainedLogBytes())
             + (settings.maxAppendEntries() * LogEntry.heapBytes(0))
             + settings.maxAppendBytes()
             + settings.maxCommandBytes();
@@ -120,8 +118,8 @@ final class HungMember {
   }
 
   private void write(SimulatedMember hung) {
-    int bytes = Math.min(simulation.settings().maxCommandBytes(), MOST_BYTES);
-    long fullNanos = ROOMS * simulation.settings().retainedLogBytes() / bytes * GAP.toNanos();
+    int bytes = Math.min(simulation.settings().maxCommandBytes(), MAX_COMMAND_BYTES);
+    long fullNanos = LOG_SIZES_WRITTEN * simulation.settings().retainedLogBytes() / bytes * GAP.toNanos();
     long end = simulation.nowNanos() + Math.min(fullNanos, LONGEST_NANOS) + longestGapNanos();
     long committedNanos = simulation.nowNanos();
     List<Operation> open = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member whose disk or state machine does not answer, while the others are well. */
+/** Tests groups in which disks or state machines hang or are slow. */
 @Tag("slow")
 class HungMemberTest {
   private static final Duration GAP = Duration.ofMillis(20);
@@ -46,7 +46,7 @@ class HungMemberTest {
     }
   }
 
-  /** For how long there was no answer but refusals and doubts, at most, until now. */
+  /** Returns the longest time so far without a successful write. */
   private Duration longestGap() {
     return Duration.ofNanos(longestNanos);
   }
@@ -54,11 +54,11 @@ class HungMemberTest {
   private void startWriting() {
     committedNanos = cluster.now().toNanos();
     cluster.every(GAP, this::write);
-    cluster.every(GAP, this::look);
+    cluster.every(GAP, this::measureGap);
     cluster.elapse(2_000);
   }
 
-  private void look() {
+  private void measureGap() {
     long now = cluster.now().toNanos();
     while (next < operations.size() && operations.get(next).outcome() != null) {
       if (operations.get(next).isCommitted()) {
@@ -101,7 +101,7 @@ class HungMemberTest {
     assertThat(cluster.status(leader).reason()).isEmpty();
   }
 
-  /** A large state takes long, and the application's {@code apply} is not to blame. */
+  /** Restoring a large state is slow, so the status must not blame {@code apply}. */
   @Test
   void a_member_that_takes_long_to_restore_a_snapshot_says_so() {
     String follower = cluster.others(cluster.awaitLeader()).get(0);
@@ -115,9 +115,9 @@ class HungMemberTest {
         .contains("has yet to restore the snapshot up to entry");
   }
 
-  /** All that is committed is applied, and no more comes until the snapshot is there. */
+  /** The leader has applied every committed entry, but its full log needs a snapshot. */
   @Test
-  void a_leader_that_hangs_in_the_snapshot_that_commands_wait_for_hands_over() {
+  void a_leader_with_a_full_log_hands_over_if_its_snapshot_hangs() {
     String leader = cluster.awaitLeader();
     cluster.member(leader).disk().trouble().refusesSnapshots = true;
     startWriting();
@@ -151,9 +151,9 @@ class HungMemberTest {
     cluster.awaitLeaderAmong(cluster.others(leader));
   }
 
-  /** One member lacks an entry, and one has a disk that keeps all its votes back. */
+  /** One member lacks an entry, and another cannot vote because its disk hangs. */
   @Test
-  void a_member_that_can_win_an_election_stands_although_another_asks_more_often_and_cannot() {
+  void an_up_to_date_member_wins_although_a_lagging_member_campaigns_more_often() {
     String able = cluster.awaitLeader();
     String behind = cluster.others(able).get(0);
     String hung = cluster.others(able).get(1);
@@ -173,20 +173,20 @@ class HungMemberTest {
   }
 
   /**
-   * A little slower than the others in all, so that what it has yet to apply grows all the while.
+   * Slows a member's state machine down, so that its backlog keeps growing.
    */
   private void slow(String name) {
     cluster.member(name).running().slowApply(1_000_000, 100_000_000);
   }
 
-  /** Four times its room, and what may come at once. */
+  /** Allows four times the log's size limit, plus two appends. */
   private void requireBounded(String name) {
     assertThat(cluster.member(name).state().log().retainedBytes())
         .isLessThan(4 * SETTINGS.retainedLogBytes() + 2L * SETTINGS.maxAppendBytes());
   }
 
   @Test
-  void a_follower_with_a_slow_state_machine_keeps_no_more_than_its_log_has_room_for() {
+  void a_follower_with_a_slow_state_machine_keeps_a_bounded_backlog() {
     String leader = cluster.awaitLeader();
     String slow = cluster.others(leader).get(0);
     slow(slow);
@@ -207,9 +207,9 @@ class HungMemberTest {
         .isGreaterThan(cluster.status(leader).appliedIndex() - 10);
   }
 
-  /** They go on answering heartbeats; and clients are told that there is too much to do. */
+  /** The followers keep answering heartbeats, and the leader rejects excess commands. */
   @Test
-  void followers_that_are_all_slow_slow_the_group_down_and_nobody_is_elected() {
+  void slow_followers_throttle_the_group_without_causing_an_election() {
     String leader = cluster.awaitLeader();
     cluster.others(leader).forEach(this::slow);
     startWriting();
@@ -224,7 +224,7 @@ class HungMemberTest {
   }
 
   @Test
-  void among_members_that_all_hang_the_leadership_stays_where_it_is() {
+  void the_leader_stays_if_all_members_hang() {
     String leader = cluster.awaitLeader();
     startWriting();
     cluster.members().forEach(cluster::holdStateMachine);
@@ -236,7 +236,7 @@ class HungMemberTest {
   }
 
   @Test
-  void among_members_that_are_all_slow_the_leadership_stays_where_it_is() {
+  void the_leader_stays_if_all_disks_are_slow() {
     String leader = cluster.awaitLeader();
     startWriting();
     cluster.members().forEach(name -> cluster.slowDisk(name, 1_000_000));

@@ -15,21 +15,18 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One random run in which a member is not whom the others take it for: two processes, since its
- * data directory was copied, or one on an older copy of its own. What is promised begins when the
- * others know: for that they get a while without other faults. Then the network is cut anyhow, and
- * at last the group has to recover.
+ * One random run with a copied data directory: a member either runs in two processes, or restarts from an old copy. Safety is guaranteed only after the other members have detected this, so the run first gives them time without faults. Random network faults follow, and then the group must recover.
  */
 final class IdentitySwarm {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** Who has run for so long has been heard by all. */
+  /** The time after which all members have heard from a new process. */
   private static final long KNOWN_NANOS = 2_000_000_000L;
 
   private static final Duration UNTIL_KNOWN = SECOND.multipliedBy(10);
 
   /**
-   * Ten election timeouts after the last message of the other one, which may be ten seconds late.
+   * Covers ten election timeouts after the duplicate's last message, which may be ten seconds late.
    */
   private static final Duration UNTIL_TRUSTED = SECOND.multipliedBy(25);
 
@@ -49,7 +46,7 @@ final class IdentitySwarm {
   }
 
   /**
-   * @throws InvariantViolation if something happened that must not, or nothing happened that must
+   * @throws InvariantViolation if a safety or liveness check fails
    */
   static void run(long seed, String replay) {
     IdentitySwarm swarm = new IdentitySwarm(seed, replay);
@@ -90,7 +87,7 @@ final class IdentitySwarm {
     simulation.elapse(Duration.ofMillis(random.nextInt(upToMillis)));
   }
 
-  /** Any cuts, delays and losses; no restart, as who restarts has to be told again. */
+  /** Injects cuts, delays and losses, but no restarts: a restarted member forgets the duplicate. */
   private void faults(Runnable also) {
     for (int i = 0; i < 12; i++) {
       int machines = simulation.network().machines();
@@ -174,7 +171,7 @@ final class IdentitySwarm {
 
   // --- an older copy
 
-  /** What the member acknowledges counts from then on. */
+  /** Returns whether all members have stored this member's start. From then on, its acknowledgements count. */
   private boolean allKnowStartOf(SimulatedMember member) {
     return simulation.nodes().stream()
             .flatMap(node -> node.disk().hardState().starts().stream())
@@ -183,7 +180,7 @@ final class IdentitySwarm {
         == simulation.nodes().size();
   }
 
-  /** Nobody remembers what was said: only that the copy is from before the member's last start. */
+  /** Clears the other members' memory, so only the stored starts can reveal the old copy. */
   private void restartAllOthers(SimulatedMember member) {
     List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(member);
@@ -192,7 +189,7 @@ final class IdentitySwarm {
     must("a leader is elected", () -> others.stream().anyMatch(SimulatedMember::isLeader));
   }
 
-  /** The one to which the lost part was acknowledged leads no more. */
+  /** Replaces the leader that received the acknowledgements of the lost entries. */
   private void changeLeader() {
     SimulatedMember leader = simulation.nodes().get(world.leader());
     for (SimulatedMember next : simulation.nodes()) {

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random runs with two processes of one id, and with older copies of a disk. {@code
- * -Draft.identity.seeds=N} runs more of them, {@code -Draft.seed.first=S} from S on.
+ * -Draft.identity.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class IdentitySwarmTest {
@@ -13,7 +13,7 @@ class IdentitySwarmTest {
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
 
   @Test
-  void a_member_that_is_not_itself_costs_nothing_that_was_acknowledged() {
+  void a_duplicated_or_rolled_back_member_causes_no_loss_of_acknowledged_commands() {
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       IdentitySwarm.run(
           seed,

@@ -13,7 +13,7 @@ import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A member has fetched half of a large snapshot from the other follower, and something breaks. */
+/** Interrupts a member that has fetched half of a large snapshot from the other follower. */
 class InterruptedFetchTest {
   private static final int STATE_BYTES = 64 * 1024;
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -77,14 +77,14 @@ class InterruptedFetchTest {
   }
 
   @Test
-  void what_is_stored_is_not_fetched_again_after_a_restart() {
+  void the_fetch_resumes_after_a_restart_of_the_receiver() {
     cluster.restart(member);
     awaitCaughtUp();
     assertThat(arrivedBytes).isLessThan(STATE_BYTES * 11 / 10);
   }
 
   @Test
-  void what_is_stored_is_not_fetched_again_after_a_restart_of_the_source() {
+  void the_fetch_resumes_after_a_restart_of_the_source() {
     cluster.restart(source);
     awaitCaughtUp();
     assertThat(arrivedBytes).isLessThan(STATE_BYTES * 11 / 10);

@@ -23,11 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * No invariant is there that cannot fail: each is broken here, in a group that is otherwise well,
- * and is the one that is named.
+ * Shows that every invariant check can fail. Each case violates one invariant in a healthy group, and expects that invariant to be reported.
  */
 class InvariantsTest {
-  /** Where invariants of the protocol are stated. */
+  /** The classes that check the protocol's invariants. */
   private static final List<String> FILES =
       List.of(
           "AcknowledgementSafety",
@@ -63,7 +62,7 @@ class InvariantsTest {
           "TimerChecks",
           "VersionChecks");
 
-  /** By their numbers, or by where they stand. */
+  /** Matches an invariant's name in source code, by its prefix or by the surrounding call. */
   private static final List<Pattern> NAMES =
       List.of(
           Pattern.compile("\"((?:I\\d+ |L\\d |conduct: )[^\"]+)\""),
@@ -87,7 +86,7 @@ class InvariantsTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void an_invariant_that_is_broken_is_named(String name) {
+  void a_violated_invariant_is_reported_by_name(String name) {
     BrokenGroup group = new BrokenGroup();
     assertThatThrownBy(() -> Objects.requireNonNull(BREAKS.get(name)).accept(group))
         .isInstanceOfSatisfying(
@@ -97,7 +96,7 @@ class InvariantsTest {
   }
 
   @Test
-  void each_invariant_that_is_stated_is_broken_here() throws IOException {
+  void every_invariant_has_a_test_case() throws IOException {
     Set<String> stated = new TreeSet<>();
     for (String file : FILES) {
       String source = KitSources.of(file);

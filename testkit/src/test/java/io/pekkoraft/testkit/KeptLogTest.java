@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With a large state, members keep their log for absent ones, and commit at different times. */
+/** With a large state, members retain log entries for an absent member, and commit their stores at different times. */
 @Tag("slow")
 class KeptLogTest {
   private static final long LARGE = 1L << 30;
@@ -166,7 +166,7 @@ class KeptLogTest {
     cluster.crash(absent);
     cluster.heal();
     write(cluster, cluster.others(absent), 400);
-    // The next leader begins its search behind the conflicting entries.
+    // The next leader starts probing at an index after the conflicting entries.
     String second = cluster.awaitLeader();
     var transfer = cluster.transfer(second, cluster.others(absent, second).get(0));
     cluster.elapse(2_000);

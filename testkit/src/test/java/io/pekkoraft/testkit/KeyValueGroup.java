@@ -16,22 +16,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated roles for clients of keys and values. Now and then one looks at a member's own state.
+ * Connects key-value clients to a simulated group, and checks their local reads.
  */
 final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
 
-  /** What one client last saw of a member's own state. */
-  private record Shown(SimulatedProcess process, long appliedIndex) {}
+  /** The process and the applied index of a member's last local read. */
+  private record LocalRead(SimulatedProcess process, long appliedIndex) {}
 
   private final Simulator simulation;
   private final @Nullable KeyValueOracle oracle;
-  private final @Nullable Shown[] shown;
+  private final @Nullable LocalRead[] shown;
   private long localReads;
 
   KeyValueGroup(Simulator simulation, @Nullable KeyValueOracle oracle) {
     this.simulation = simulation;
     this.oracle = oracle;
-    this.shown = new Shown[simulation.nodes().size()];
+    this.shown = new LocalRead[simulation.nodes().size()];
   }
 
   long localReads() {
@@ -87,7 +87,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
     }
     KeyValueMachine machine = machineOf(node);
     long appliedIndex = machine.appliedIndex();
-    Shown before = shown[node.index()];
+    LocalRead before = shown[node.index()];
     if (before != null
         && before.process() == node.running()
         && before.appliedIndex() > appliedIndex) {
@@ -97,7 +97,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
               "local reads of one process never go back",
               node + ": from " + before.appliedIndex() + " to " + appliedIndex);
     }
-    shown[node.index()] = new Shown(node.running(), appliedIndex);
+    shown[node.index()] = new LocalRead(node.running(), appliedIndex);
     oracle.shown(node, key, machine.value(key), appliedIndex);
     localReads++;
   }

@@ -23,28 +23,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Known bugs that clients could see, put back: the order of commits notices those of answers, the
- * search notices all of them from outside.
+ * Injects bugs that are visible to clients. The linearizability search finds them from the clients' history alone, and {@link KeyValueOracle} compares replies with the commit order.
  */
 @Tag("mutants")
 class KeyValueMutantsTest {
   private static final int SEEDS = 20;
 
   /**
-   * @param asker makes a lying one of an honest one
+   * @param asker wraps the correct client in a faulty one
    */
-  private static Variant seenFromOutside(UnaryOperator<Asker<SimulatedMember>> asker) {
+  private static Variant withFaultyClient(UnaryOperator<Asker<SimulatedMember>> asker) {
     return new Variant(KeyValueMachine::new, asker, simulation -> {}, false, true);
   }
 
-  private static void isCaught(String mutant, String by, Variant variant) {
-    isCaught(mutant, List.of(by), variant);
+  private static void assertCaught(String mutant, String by, Variant variant) {
+    assertCaught(mutant, List.of(by), variant);
   }
 
   /**
-   * @param by one of which has to notice it first
+   * @param by the first failure must contain one of these texts
    */
-  private static void isCaught(String mutant, List<String> by, Variant variant) {
+  private static void assertCaught(String mutant, List<String> by, Variant variant) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       try {
         KeyValueSwarm.run(seed, "a mutant: " + mutant, variant);
@@ -60,14 +59,14 @@ class KeyValueMutantsTest {
     throw new AssertionError(mutant + " is not caught");
   }
 
-  // --- answers that are wrong from outside alone
+  // --- bugs in the client
 
   @Test
   void a_stale_local_read_answered_as_linearizable_is_caught_by_the_search() {
-    isCaught(
+    assertCaught(
         "reads what one member has applied",
         "not linearizable",
-        seenFromOutside(
+        withFaultyClient(
             honest -> (node, request, told) -> readLocally(honest, node, request, told)));
   }
 
@@ -85,10 +84,10 @@ class KeyValueMutantsTest {
 
   @Test
   void a_command_sent_again_though_its_outcome_is_unknown_is_caught_by_the_search() {
-    isCaught(
+    assertCaught(
         "sends again what may have been done",
         "not linearizable",
-        seenFromOutside(honest -> (node, request, told) -> again(honest, node, request, told)));
+        withFaultyClient(honest -> (node, request, told) -> again(honest, node, request, told)));
   }
 
   private static void again(
@@ -108,10 +107,10 @@ class KeyValueMutantsTest {
   @Test
   void the_reply_of_another_request_is_caught_by_the_search() {
     KeyValueReply[] last = new KeyValueReply[1];
-    isCaught(
+    assertCaught(
         "hands out the reply of the read before",
         "not linearizable",
-        seenFromOutside(
+        withFaultyClient(
             honest ->
                 (node, request, told) ->
                     honest.ask(
@@ -128,9 +127,9 @@ class KeyValueMutantsTest {
                         })));
   }
 
-  // --- bugs inside
+  // --- bugs in the members
 
-  /** All members do it, so that they agree with each other. */
+  /** Applies each append twice. All members have this bug, so their states still agree. */
   private static final class AppliesTwice extends KeyValueMachine {
     @Override
     protected KeyValueReply apply(KeyValueRequest request) {
@@ -145,7 +144,7 @@ class KeyValueMutantsTest {
 
   @Test
   void a_command_applied_twice_is_caught_by_the_order_of_commits() {
-    isCaught(
+    assertCaught(
         "applies twice",
         List.of("I17 the answer is what the order", "a local read shows the state of its index"),
         appliesTwice(true));
@@ -153,10 +152,10 @@ class KeyValueMutantsTest {
 
   @Test
   void a_command_applied_twice_is_caught_by_the_search() {
-    isCaught("applies twice", "not linearizable", appliesTwice(false));
+    assertCaught("applies twice", "not linearizable", appliesTwice(false));
   }
 
-  /** The caller that asked for one entry is told the result of another one. */
+  /** Returns ports that give each caller the result of another entry in the batch. */
   private static NodePorts mixesUpRequests(SimulatedMember node, NodePorts own) {
     return (NodePorts)
         Proxy.newProxyInstance(
@@ -179,7 +178,7 @@ class KeyValueMutantsTest {
 
   @Test
   void the_reply_of_another_request_is_caught_by_the_order_of_commits() {
-    isCaught(
+    assertCaught(
         "mixes up requests",
         "I17 what is acknowledged is committed",
         new Variant(

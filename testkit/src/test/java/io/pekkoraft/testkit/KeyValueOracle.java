@@ -20,10 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the order in which commands are committed, and does them in that order by the
- * specification: what a client is told must be that, and what a member shows of its own state must
- * be the state at the index that it names. {@link ClientChecks} sees to the order itself: what is
- * asked after an answer is committed after it.
+ * Applies the committed commands to the specification, in log order. Each reply must match the specification's reply, and each local read must match its state at the member's applied index. {@link ClientChecks} verifies that the log order respects real-time order.
  */
 final class KeyValueOracle implements SimulationListener {
   private final Invariants invariants;
@@ -53,7 +50,7 @@ final class KeyValueOracle implements SimulationListener {
     replies.put(ByteBuffer.wrap(entry.payload()).getLong(), step.output());
   }
 
-  /** A client is told this, of an operation that is committed. */
+  /** Checks the reply to a committed operation. */
   void answered(Operation operation, KeyValueReply reply) {
     KeyValueReply expected = replies.remove(operation.id());
     if (!reply.equals(expected)) {
@@ -63,7 +60,7 @@ final class KeyValueOracle implements SimulationListener {
     }
   }
 
-  /** A member shows its own value of a key, as of an index. */
+  /** Checks the result of a local read. */
   void shown(SimulatedMember node, String key, @Nullable String value, long appliedIndex) {
     TreeMap<Long, Optional<String>> values = versions.get(key);
     Map.Entry<Long, Optional<String>> version =

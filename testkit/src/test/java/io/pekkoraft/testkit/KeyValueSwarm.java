@@ -21,19 +21,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random runs like those of {@link FaultSwarm}, of a group that replicates keys and values for busy
- * clients. All that these were told is held against the order of commits; and, if so wished, it is
- * looked at from outside alone: is their history linearizable?
+ * Random runs of a replicated key-value store with many clients, under faults. Each reply is checked against the commit order. Optionally, an independent search checks that the clients' history is linearizable.
  */
 final class KeyValueSwarm {
   private static final Duration FAULTS = Duration.ofSeconds(30);
 
   /**
-   * What is different from a run that should go well, and who looks.
+   * The injected bugs and the enabled checks of a run.
    *
-   * @param tamper breaks something before the start
-   * @param oracle whether answers are held against the order of commits
-   * @param search whether the history is searched for an explanation
+   * @param tamper modifies the simulator before the run starts
+   * @param oracle whether replies are checked against the commit order
+   * @param search whether the linearizability search runs
    */
   record Variant(
       Supplier<KeyValueMachine> machines,
@@ -48,8 +46,8 @@ final class KeyValueSwarm {
   }
 
   /**
-   * @param operations whose answers were held against the order of commits
-   * @param searched of them, those whose history was searched for an explanation
+   * @param operations the number of operations in the history
+   * @param searched the number of operations that the linearizability search checked
    */
   record Result(
       long operations,
@@ -65,7 +63,7 @@ final class KeyValueSwarm {
   /**
    * Runs a seed.
    *
-   * @throws InvariantViolation if something happened that must not, or nothing happened that must
+   * @throws InvariantViolation if a safety or liveness check fails
    * @throws AssertionError if the history is not linearizable, or the search gave up
    */
   static Result run(long seed, String replay, Variant variant) {

@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Busy clients of keys and values under faults: all they are told is held against the order of
- * commits, and every eighth history is searched as well. {@code -Draft.keyvalue.seeds=N} runs N of
- * them, {@code -Draft.seed.first=S} from S on.
+ * Runs {@link KeyValueSwarm}, with the linearizability search on every eighth seed. {@code -Draft.keyvalue.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class KeyValueSwarmTest {
@@ -33,8 +31,8 @@ class KeyValueSwarmTest {
   }
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy or N is large
-  void what_clients_are_told_is_linearizable_whatever_breaks() throws InterruptedException {
+  @Timeout(value = 10, unit = TimeUnit.MINUTES) // allows for a busy machine or many seeds
+  void client_histories_are_linearizable_under_faults() throws InterruptedException {
     List<KeyValueSwarm.Result> results = new ArrayList<>();
     List<Throwable> failures = new ArrayList<>();
     AtomicLong next = new AtomicLong(FIRST);

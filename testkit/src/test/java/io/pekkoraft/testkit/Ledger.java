@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** The sum of all first bytes, for tests of the kit itself. */
+/** A state machine that adds the first byte of each command to a total. */
 class Ledger implements StateMachine {
   private long total;
 
@@ -32,7 +32,7 @@ class Ledger implements StateMachine {
     total = new DataInputStream(in).readLong();
   }
 
-  /** Whose snapshots are the same only by what they mean. */
+  /** A ledger whose snapshots differ in their bytes even when the states are equal. */
   static final class Salted extends Ledger {
     private static int salt;
 

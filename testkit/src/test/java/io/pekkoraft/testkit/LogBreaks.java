@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Logs, commits, acknowledgements, snapshots, disks and bounds, broken one by one. */
+/** Violates each invariant on logs, snapshots and size limits, for {@link InvariantsTest}. */
 final class LogBreaks {
   private LogBreaks() {}
 
@@ -58,7 +58,7 @@ final class LogBreaks {
         g -> {
           g.append(g.follower, g.appendAlone());
           g.settle(g.follower);
-          // a late append, of the same term, that ends before the log does
+          // A delayed append from the same term, which ends before the follower's last entry.
           AppendEntries late =
               new AppendEntries(
                   g.term, g.leader.state().log().slice(g.last - 1, 1, 1_000), 0, 0, 0);

@@ -23,25 +23,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three members are replaced by three others, all at once (Raft 6). The entry with the joint
- * configuration, and then the one with the new members, reaches the others in every order, and the
- * leader is lost after each of them: whatever was agreed on by then stays, and the group goes on.
- * Then one that knows of the next step and one that does not stand for election in the same term,
- * and their requests arrive in every order.
+ * Replaces three members by three others in one change (Raft 6).
+ *
+ * <p>The first test delivers each configuration entry in every order, and crashes the leader after each delivery. A committed change must survive, and the group must stay available.
+ *
+ * <p>In the second test, one candidate has the entry and another does not. Both campaign in the same term, and their vote requests are delivered in every order.
  */
 @Tag("slow")
 class MembershipOrdersTest {
   private static final String LEADER = "a";
   private static final List<String> OLD = List.of("a", "b", "c");
   private static final List<String> NEW = List.of("d", "e", "f");
-  private static final Duration STORED = Duration.ofMillis(20);
+  private static final Duration FLUSH_TIME = Duration.ofMillis(20);
 
-  /** The step of the change whose entry is on its way. */
+  /** The configuration entry that is in flight: the joint one or the final one. */
   private enum Step {
     JOINT,
     SETTLED;
 
-    /** Whether the leader and these are enough to agree on it. */
+    /** Returns whether the leader and the given members are enough to commit the entry. */
     boolean isAgreed(List<String> reached) {
       long fresh = reached.stream().filter(NEW::contains).count();
       long old = 1 + reached.stream().filter(OLD::contains).count();
@@ -49,7 +49,7 @@ class MembershipOrdersTest {
     }
   }
 
-  /** One run, up to the moment when the entry of this step is on its way. */
+  /** A group in which the leader has sent the step's entry, and the network holds it. */
   private static final class Run {
     private final Cluster cluster = Cluster.of(3);
     private final long index;
@@ -88,14 +88,14 @@ class MembershipOrdersTest {
 
     void reaches(String receiver) {
       cluster.deliver(Objects.requireNonNull(find(receiver), receiver));
-      cluster.elapse(STORED);
+      cluster.elapse(FLUSH_TIME);
     }
 
     boolean isCommitted() {
       return cluster.member(LEADER).state().commitIndex() >= index;
     }
 
-    /** Who the members are once somebody else leads. */
+    /** Crashes the leader, and returns the configuration that its successor settles on. */
     Configuration withoutLeader() {
       cluster.crash(LEADER);
       return afterwards();
@@ -124,7 +124,7 @@ class MembershipOrdersTest {
     return configuration.voters().stream().map(Member::id).map(Object::toString).toList();
   }
 
-  /** Plays this order, and all longer ones that begin so. */
+  /** Tests this delivery order, and all longer orders that start with it. */
   private static void play(Step step, List<String> reached, List<String> left, long[] counts) {
     Run run = new Run(step);
     reached.forEach(run::reaches);
@@ -146,7 +146,7 @@ class MembershipOrdersTest {
   }
 
   @Test
-  void in_every_order_a_change_is_agreed_on_by_both_halves_or_not_at_all() {
+  void in_every_order_a_joint_configuration_commits_only_with_both_majorities() {
     long[] joint = new long[2];
     play(Step.JOINT, List.of(), List.of("b", "c", "d", "e", "f"), joint);
     long[] settled = new long[2];
@@ -158,15 +158,13 @@ class MembershipOrdersTest {
         .write();
   }
 
-  // --- two stand for election
+  // --- two candidates
 
-  /** A request for a vote; each of the two has voted for itself. */
+  /** A vote request. Both candidates have already voted for themselves. */
   private record Ask(String from, String voter) {}
 
   /**
-   * Who wins: voters give their only vote to the first. A member that knows of the new members
-   * alone needs two of them; with the joint configuration it takes two of the old ones as well, and
-   * before it two of the old ones alone.
+   * Returns the expected winner, or an empty string. Each voter grants the first request it gets. A candidate needs two old voters under the old configuration, two new voters under the new one, and both under the joint one.
    */
   private static String winner(Step step, List<Ask> order) {
     Set<String> voted = new HashSet<>(List.of("b", "d"));
@@ -194,7 +192,7 @@ class MembershipOrdersTest {
         .count();
   }
 
-  /** The entry has reached d alone when the leader is lost; b and d stand, and nobody else. */
+  /** Crashes the leader when only d has the entry, and makes b and d the only candidates. */
   private static Run election(Step step) {
     Run run = new Run(step);
     run.reaches("d");
@@ -205,11 +203,11 @@ class MembershipOrdersTest {
     cluster.elapse(Cluster.SETTINGS.electionTimeout());
     cluster.fireElectionTimer("b");
     cluster.fireElectionTimer("d");
-    cluster.elapse(STORED);
+    cluster.elapse(FLUSH_TIME);
     for (HeldMessage<PreVoteReply> grant : grants.messages()) {
       grant.release();
     }
-    cluster.elapse(STORED);
+    cluster.elapse(FLUSH_TIME);
     assertThat(List.of(cluster.role("b"), cluster.role("d"))).containsOnly(Role.CANDIDATE);
     assertThat(cluster.term("b")).isEqualTo(cluster.term("d"));
     return run;
@@ -225,7 +223,7 @@ class MembershipOrdersTest {
               .findFirst()
               .orElseThrow();
       cluster.deliver(request);
-      cluster.elapse(STORED);
+      cluster.elapse(FLUSH_TIME);
     }
     String winner = winner(step, asked);
     for (String candidate : List.of("b", "d")) {
@@ -242,14 +240,14 @@ class MembershipOrdersTest {
   }
 
   @Test
-  void in_every_order_one_member_at_most_wins_whatever_it_knows_of_the_change() {
+  void in_every_order_at_most_one_of_two_candidates_with_different_configurations_wins() {
     Map<String, Integer> joint = new HashMap<>();
     elect(
         Step.JOINT,
         List.of(),
         List.of(new Ask("b", "c"), new Ask("d", "c"), new Ask("d", "e"), new Ask("d", "b")),
         joint);
-    assertThat(joint).containsOnlyKeys("", "b"); // d would need a vote of b, which has voted
+    assertThat(joint).containsOnlyKeys("", "b"); // d would need b's vote, but b voted for itself
     Map<String, Integer> settled = new HashMap<>();
     elect(
         Step.SETTLED,

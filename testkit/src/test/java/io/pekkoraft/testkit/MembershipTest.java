@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Changes of members (Raft 6, thesis 4), on the production roles. */
+/** Tests membership changes (Raft 6, thesis 4) on the production roles. Ids such as C03 refer to {@code scenarios/catalogue.txt}. */
 class MembershipTest {
   private final Cluster cluster = Cluster.of(3);
 
@@ -52,9 +52,9 @@ class MembershipTest {
     assertThat(cluster.status("d").reason()).contains("removed");
   }
 
-  /** A leader may be lost at any moment: the next one knows the members alone. */
+  /** The leader may crash at any step, and its successor knows only the configuration. */
   @Test
-  void a_learner_that_lost_its_disk_is_all_the_while_what_it_was() {
+  void a_learner_that_lost_its_disk_stays_a_learner_throughout_its_readmission() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     SimulatedMember learner = cluster.member(cluster.join());
@@ -129,7 +129,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_request_that_is_repeated_takes_the_place_of_the_one_that_waits() {
+  void a_repeated_request_replaces_the_pending_one() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -155,7 +155,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_newcomer_that_catches_up_keeps_no_other_change_waiting() {
+  void a_member_that_is_catching_up_does_not_block_other_changes() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String slow = cluster.join();
@@ -176,7 +176,7 @@ class MembershipTest {
   }
 
   @Test
-  void the_leader_says_who_answers_and_what_each_lacks() {
+  void the_leader_reports_the_reachability_and_lag_of_each_member() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String gone = cluster.others(leader).get(0);
@@ -195,13 +195,13 @@ class MembershipTest {
     assertThat(cluster.status(well).progress()).isEmpty();
   }
 
-  private static void refuses(MembersOperation change, Refusal why) {
+  private static void assertRefused(MembersOperation change, Refusal why) {
     assertThat(change.outcome())
         .isInstanceOfSatisfying(
             MembershipOutcome.Refused.class, refused -> assertThat(refused.why()).isEqualTo(why));
   }
 
-  /** Stops when the old voters and the new ones are both needed, and all of them know. */
+  /** Waits until a joint configuration is committed. */
   private void awaitJoint() {
     cluster.await(
         "a joint configuration is agreed on",
@@ -210,7 +210,7 @@ class MembershipTest {
   }
 
   @Test
-  void members_are_taken_out_by_a_majority_alone() { // HZ-1
+  void removing_members_needs_a_majority() { // HZ-1
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     List<String> others = cluster.others(leader);
@@ -228,7 +228,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_removed_member_that_was_not_told_disturbs_nobody() { // E07
+  void a_member_that_missed_its_removal_does_not_disrupt_the_leader() { // E07
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String removed = cluster.others(leader).get(0);
@@ -293,12 +293,12 @@ class MembershipTest {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(6));
     cluster.elapse(1_000);
-    refuses(change, Refusal.STILL_RUNS);
+    assertRefused(change, Refusal.STILL_RUNS);
     assertThat(cluster.configuration()).isEqualTo(present);
   }
 
   @Test
-  void a_change_that_is_cut_off_is_no_change() { // C03
+  void a_change_is_undone_when_its_entry_is_truncated() { // C03
     String old = cluster.awaitLeader();
     cluster.commit(old);
     Configuration before = cluster.configuration();
@@ -331,7 +331,7 @@ class MembershipTest {
   }
 
   @Test
-  void who_is_removed_does_not_stand_though_it_has_not_applied_that() { // C07
+  void a_removed_member_does_not_campaign_even_before_applying_its_removal() { // C07
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String removed = cluster.others(leader).get(0);
@@ -367,12 +367,12 @@ class MembershipTest {
     cluster.holdWrites(d);
     MembersOperation change = cluster.changeMembers(leader, "a", "b", "c", d);
     cluster.elapse(12_000);
-    refuses(change, Refusal.NOT_CAUGHT_UP);
+    assertRefused(change, Refusal.NOT_CAUGHT_UP);
     assertThat(cluster.configuration().isVoter(cluster.member(d).id())).isFalse();
   }
 
   @Test
-  void leadership_goes_to_a_fresh_voter_once_it_has_everything() { // C09
+  void leadership_can_be_transferred_to_a_new_voter_that_has_caught_up() { // C09
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -398,7 +398,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_learner_votes_for_who_may_need_it_and_is_not_counted() { // ET-13
+  void a_learner_grants_pre_votes_but_they_do_not_count() { // ET-13
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -415,7 +415,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_joint_configuration_waits_for_both_halves() { // ET-6
+  void a_joint_configuration_waits_for_both_majorities() { // ET-6
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -432,7 +432,7 @@ class MembershipTest {
   }
 
   @Test
-  void members_change_while_snapshots_are_all_that_is_left_of_earlier_ones() { // NU-4, RR-13
+  void members_can_change_after_earlier_configurations_were_compacted() { // NU-4, RR-13
     NodeSettings small =
         new NodeSettings(
             Duration.ofMillis(100),
@@ -495,7 +495,7 @@ class MembershipTest {
     }
   }
 
-  /** As an operator does who asks again for the same until it is so. */
+  /** Retries the change until it succeeds, as an operator would. */
   private void awaitReplaced(List<String> members) {
     Configuration expected = cluster.configuration();
     MembersOperation[] change = {cluster.changeMembers(members.get(0), members, List.of())};

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members of two versions in one group: the older one cannot read what a newer one says by a
- * feature. {@code -Draft.versions.seeds=N} runs N random runs, {@code -Draft.seed.first=S} from S
- * on.
+ * Runs members of two versions in one group. The older version cannot read messages that need a newer feature. {@code -Draft.versions.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("slow")
 class MixedVersionsTest {
@@ -27,7 +25,7 @@ class MixedVersionsTest {
   private static final long OLDER = 0;
   private static final Duration LONGEST = Duration.ofSeconds(5);
 
-  /** One request of a client, which asks another member until one has done it. */
+  /** A write that is retried on one member after another until it is committed. */
   private final class Write {
     private final Duration begun = cluster.now();
     private int asked;
@@ -38,7 +36,7 @@ class MixedVersionsTest {
 
     private void ask() {
       if (cluster.now().minus(begun).compareTo(LONGEST) > 0) {
-        return; // it stays unanswered
+        return; // give up, and leave the write unanswered
       }
       List<String> running = cluster.members().stream().filter(cluster::isRunning).toList();
       SimulatedMember node = cluster.member(running.get(asked++ % running.size()));
@@ -65,7 +63,7 @@ class MixedVersionsTest {
   private int answered;
 
   @Test
-  void every_write_is_answered_while_members_are_upgraded_one_by_one_and_taken_back() {
+  void every_write_is_answered_during_rolling_upgrades_and_downgrades() {
     cluster
         .simulator()
         .options()
@@ -95,7 +93,7 @@ class MixedVersionsTest {
   }
 
   @Test
-  void under_faults_versions_change_at_any_start_and_the_group_recovers() {
+  void the_group_recovers_from_faults_when_members_restart_with_random_versions() {
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed ^ SALT);
       String replay =

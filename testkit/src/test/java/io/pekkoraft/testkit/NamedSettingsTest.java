@@ -16,7 +16,7 @@ class NamedSettingsTest {
   }
 
   @Test
-  void what_is_not_named_stays_as_it_was() {
+  void omitted_settings_keep_their_values() {
     assertThat(settings("")).isEqualTo(RaftTestKit.SETTINGS);
     assertThat(settings("heartbeat-interval = 50 ms, election-timeout = 300 ms"))
         .isEqualTo(RaftTestKit.SETTINGS.with(Duration.ofMillis(50), Duration.ofMillis(300)));
@@ -24,7 +24,7 @@ class NamedSettingsTest {
   }
 
   @Test
-  void a_setting_that_there_is_not_is_named() {
+  void an_unknown_or_invalid_setting_is_reported_by_name() {
     assertThatThrownBy(() -> settings("election-time = 1 s"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("pekko-raft.election-time");

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which version of the state machine applies the first command of a group. */
+/** Tests which version of the state machine applies a new group's first command. */
 final class NewGroupVersionTest {
   private static final byte[] COMMAND = {1};
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -46,7 +46,7 @@ final class NewGroupVersionTest {
     return RaftTestKit.of(() -> new Versions(version));
   }
 
-  /** Unlike {@link Cluster#awaitLeader}, it returns at the moment of the election. */
+  /** Returns the leader as soon as it is elected, unlike {@link Cluster#awaitLeader}. */
   private static String elected(Cluster cluster) {
     cluster.await("an election", Cluster.ELECTION_LIMIT, () -> cluster.leader() != null);
     return String.valueOf(cluster.leader());
@@ -123,7 +123,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_group_begins_without_a_founder_that_stays_down_and_leaves_it_the_first_version() {
+  void a_group_starts_with_version_1_if_a_founder_stays_down() {
     Cluster cluster = knowing(2).start();
     cluster.crash("c");
     assertThat(firstVersion(cluster)).isEqualTo(1);

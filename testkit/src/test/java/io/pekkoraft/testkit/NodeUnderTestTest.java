@@ -29,7 +29,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * One node against a script: the test is the network, the disk, the clock and all other members.
+ * Drives one member by a script, which controls its network, disk, clock and peers.
  */
 class NodeUnderTestTest {
   private static final LogPosition EMPTY = LogPosition.ZERO;
@@ -56,7 +56,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_vote_leaves_only_when_it_is_on_disk() {
+  void a_vote_is_sent_only_after_it_is_on_disk() {
     node.recover();
     node.elapse(Duration.ofSeconds(3));
     node.hear("b", new VoteRequest(4, EMPTY, 0));
@@ -70,7 +70,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_crash_before_the_write_ended_takes_the_vote_back_and_one_after_keeps_it() {
+  void a_vote_survives_a_crash_only_if_its_write_has_completed() {
     node.recover();
     node.elapse(Duration.ofSeconds(3));
     node.hear("b", new VoteRequest(4, EMPTY, 0));
@@ -129,7 +129,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_write_that_fails_ends_its_part_in_the_group() {
+  void a_failed_write_makes_the_member_fail() {
     node.recover();
     becomeCandidate();
     node.failWrite(true, new IOException("no space left"));
@@ -139,7 +139,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_message_comes_as_bytes_too() {
+  void a_message_can_be_delivered_as_bytes() {
     node.recover();
     node.elapse(Duration.ofSeconds(3));
     EnvelopeSerializer codec = new EnvelopeSerializer();
@@ -149,7 +149,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void what_is_put_on_its_disk_is_what_it_recovers() {
+  void the_member_recovers_from_a_prepared_disk() {
     node.put(new LogBatch(new HardState(5, null), null, 0, List.of()));
     assertThatThrownBy(node::state).hasMessageContaining("a does not run");
     node.recover();

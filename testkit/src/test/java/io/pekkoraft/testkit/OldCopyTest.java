@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A member starts on an older copy of its data directory, as a backup is put back. */
+/** A member starts from an old copy of its data directory, as after restoring a disk backup. */
 class OldCopyTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -57,7 +57,7 @@ class OldCopyTest {
   }
 
   @Test
-  void it_takes_no_part_and_says_why_and_what_helps() {
+  void the_member_fails_and_reports_the_cause_and_the_remedy() {
     startRestored();
 
     RaftStatus status = restored.status();
@@ -68,7 +68,7 @@ class OldCopyTest {
   }
 
   @Test
-  void the_leader_says_it_once() {
+  void the_leader_raises_one_alarm() {
     startRestored();
     simulation.elapse(SECOND.multipliedBy(20));
 
@@ -76,7 +76,7 @@ class OldCopyTest {
   }
 
   @Test
-  void no_restart_lets_it_vote_again() {
+  void the_member_does_not_vote_even_after_a_restart() {
     startRestored();
     restored.crash();
     leader.crash();
@@ -89,7 +89,7 @@ class OldCopyTest {
   }
 
   @Test
-  void it_is_found_out_by_a_leader_that_came_later() {
+  void a_later_leader_detects_the_old_copy() {
     simulation.invariants().expectAlarm(third);
     simulation.operations().transfer(leader, third.id(), SECOND);
     simulation.await(third::isLeader, SECOND.multipliedBy(5));
@@ -101,7 +101,7 @@ class OldCopyTest {
   }
 
   @Test
-  void it_neither_votes_nor_acknowledges_when_the_leader_crashes_just_after_its_start() {
+  void the_member_neither_votes_nor_acknowledges_if_the_leader_crashes_right_away() {
     restored.start();
     simulation.invariants().expectFailure(restored);
     simulation.elapse(Duration.ofMillis(10));
@@ -116,7 +116,7 @@ class OldCopyTest {
   }
 
   @Test
-  void a_leader_on_an_older_copy_of_its_disk_is_found_out() {
+  void a_leader_that_restarts_from_an_old_copy_is_detected() {
     SimulatedDisk copy = leader.disk().copy();
     commit(20);
     simulation.invariants().expectAlarm(third);
@@ -131,7 +131,7 @@ class OldCopyTest {
   }
 
   @Test
-  void it_votes_for_nobody_who_has_not_said_yet_what_it_knows() {
+  void a_restarted_member_votes_only_for_candidates_that_have_checked_its_start() {
     SimulatedDisk copy = third.disk().copy();
     third.crash();
     third.start();
@@ -142,7 +142,7 @@ class OldCopyTest {
     simulation.network().cut(leader.index(), third.index());
     third.start();
     leader.start();
-    simulation.elapse(SECOND.multipliedBy(3)); // neither has anybody to ask
+    simulation.elapse(SECOND.multipliedBy(3)); // neither member can reach a peer
     simulation.invariants().expectFailure(third);
     simulation.network().healAll();
 
@@ -153,7 +153,7 @@ class OldCopyTest {
   }
 
   @Test
-  void it_is_found_out_though_the_leader_has_dropped_that_part_of_its_log() {
+  void the_old_copy_is_detected_even_after_the_leader_has_compacted_the_lost_entries() {
     for (int i = 0; i < 100 && leader.state().snapshotIndex() <= 23; i++) {
       commit(20);
     }

@@ -10,14 +10,13 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * L11: a member is started on an older copy of its disk, and reaches others that know more of it:
- * it is found out, and comes back as a new one.
+ * Checks L11: a member that starts from an old copy of its disk is detected by peers that remember its later acknowledgements. The member then rejoins with a new incarnation.
  */
 final class OlderCopy {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** By then others have heard what the member has acknowledged. */
-  private static final Duration HEARD = Duration.ofSeconds(1);
+  /** Long enough for the member's acknowledgements to arrive. */
+  private static final Duration ACKNOWLEDGEMENT_TIME = Duration.ofSeconds(1);
 
   private final Simulator simulation;
   private final SwarmMembers members;
@@ -29,7 +28,7 @@ final class OlderCopy {
     this.random = new SplittableRandom(seed);
   }
 
-  /** Nothing else may be wrong. */
+  /** Runs the scenario. The group must be healthy. */
   void check() {
     List<SimulatedMember> able =
         simulation.nodes().stream()
@@ -42,12 +41,12 @@ final class OlderCopy {
     SimulatedDisk older = member.disk().copy();
     long before = member.disk().lastIndex();
     if (!simulation.await(() -> member.disk().lastIndex() > before + 3, LIMIT)) {
-      return; // nobody writes
+      return; // no client is writing
     }
-    simulation.elapse(HEARD);
+    simulation.elapse(ACKNOWLEDGEMENT_TIME);
     if (!members.mayLose(member)
         || simulation.nodes().stream().noneMatch(SimulatedMember::isLeader)) {
-      return; // it is no voter any more, or who led meanwhile has forgotten what it acknowledged
+      return; // the member is no longer a voter, or no leader remembers its acknowledgements
     }
     member.crash();
     member.putBack(older);

@@ -12,15 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * L7: links are cut and stay cut, the leader reaches a quorum all the while: for a minute nobody
- * else leads, the term stays, and writes go on. And L1, L2 where it does not, and somebody else can
- * win: that one leads, in time.
+ * Checks liveness while some links stay cut. A leader that still reaches a quorum must keep its term and keep committing (L7). Otherwise a successor must be elected in time, if any member can win (L1, L2).
  */
 final class PartialPartition {
   private static final int SECONDS = 60;
 
   /**
-   * Timers that were late when the faults ended have fired by then, and what they sent is there.
+   * Long enough for timers that earlier faults delayed to fire, and for their messages to arrive.
    */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
@@ -48,7 +46,7 @@ final class PartialPartition {
     throw simulation.invariants().violation("L1 a leader is elected", "there is none");
   }
 
-  /** Any link, in any direction, but for a quorum of members that the leader keeps, both ways. */
+  /** Cuts random links, but keeps both directions between the leader and a quorum. */
   private void cutSome(SimulatedMember leader) {
     int kept = 1 << leader.index();
     for (int left = simulation.configuration().quorum() - 1; left > 0; ) {
@@ -71,7 +69,7 @@ final class PartialPartition {
     simulation.noteWorld("stable partial partition");
   }
 
-  /** Leads on in its term, for so many seconds, and commits in each of them. */
+  /** Checks that the leader keeps its term for the given time, and commits in every second. */
   void holds(SimulatedMember leader, int seconds) {
     long term = leader.state().term();
     for (int second = 0; second < seconds; second++) {
@@ -93,14 +91,13 @@ final class PartialPartition {
 
   // --- a leader that does not reach a quorum
 
-  /** Whether a member hears, and is heard by, others that are a quorum with it. */
+  /** Returns whether a member has two-way links to a quorum, counting itself. */
   boolean reachesQuorum(SimulatedMember node) {
     return isQuorum(node, other -> true);
   }
 
   /**
-   * Whether anybody can win an election now: it reaches a quorum whose logs are no newer than its
-   * own. Where nobody does, Raft can promise no leader.
+   * Returns whether some member reaches a quorum whose logs are no newer than its own. If none does, Raft cannot guarantee a leader.
    */
   boolean canAnybodyWin() {
     return simulation.nodes().stream()
@@ -126,8 +123,7 @@ final class PartialPartition {
   }
 
   /**
-   * Waits for a leader that reaches a quorum, and for its first commit: L1 and L2, which do not ask
-   * that all links are well.
+   * Waits for a leader that reaches a quorum (L1), and for its first commit (L2).
    */
   SimulatedMember awaitLeader() {
     long begun = simulation.nowNanos();
@@ -144,7 +140,7 @@ final class PartialPartition {
     }
   }
 
-  /** A leader that does not reach a quorum, and will find out, is none. */
+  /** Returns a leader that reaches a quorum, or null. Any other leader will soon step down. */
   private @Nullable SimulatedMember leading() {
     return simulation.nodes().stream()
         .filter(node -> node.isLeader() && reachesQuorum(node))

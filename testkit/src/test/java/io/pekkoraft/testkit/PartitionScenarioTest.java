@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Links that are cut, wholly or one way, and what must not happen then. */
+/** Cutting a single link, in one or both directions, must not change the leader. */
 @ExtendWith(PictureExtension.class)
 class PartitionScenarioTest {
   private static final String[] NAMES = {"a", "b", "c"};

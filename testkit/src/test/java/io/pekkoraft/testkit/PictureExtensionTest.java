@@ -14,7 +14,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 @Tag("slow")
 class PictureExtensionTest {
-  /** Not a test of the build: its name ends in neither Test nor IT. */
+  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
   @ExtendWith(PictureExtension.class)
   static class Story {
     @Test
@@ -32,7 +32,7 @@ class PictureExtensionTest {
     }
   }
 
-  /** Makes its processes before its test. */
+  /** Starts its processes in a field initializer, before the test method runs. */
   @ExtendWith(PictureExtension.class)
   static class StoryOfProcesses {
     private final ApplicationCluster cluster =
@@ -76,7 +76,7 @@ class PictureExtensionTest {
   }
 
   @Test
-  void a_scenario_that_passes_leaves_none() throws IOException {
+  void a_scenario_that_passes_leaves_no_picture() throws IOException {
     Path picture = Pictures.file("Story-that_passes");
     Files.deleteIfExists(picture);
 

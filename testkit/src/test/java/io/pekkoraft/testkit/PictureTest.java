@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the picture of a simulation shows, against what happened in it. */
+/** Compares the picture of a simulation with the events that occurred. */
 @Tag("slow")
 class PictureTest {
   private static final String WHERE = "picture: ";
 
-  /** Rows of messages as the page has them: kind, from, to, sent, step, fate, end, step, flags. */
+  /** Parses the page's message rows: kind, from, to, sent, step, fate, end, step, flags. */
   private static List<long[]> messages(Picture picture) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
@@ -47,7 +47,7 @@ class PictureTest {
   }
 
   @Test
-  void every_message_that_leaves_is_an_arrow_from_its_sender_to_its_receiver() {
+  void every_sent_message_is_an_arrow_from_its_sender_to_its_receiver() {
     Cluster cluster = Cluster.of(3);
     List<Envelope> sent = new ArrayList<>();
     Picture picture = Picture.of(cluster.simulation());
@@ -77,7 +77,7 @@ class PictureTest {
   }
 
   @Test
-  void what_is_lost_held_discarded_refused_or_comes_to_the_dead_is_told_apart() {
+  void lost_held_rejected_and_undeliverable_messages_are_distinguished() {
     Cluster cluster = Cluster.of(3);
     Picture picture = Picture.of(cluster.simulation());
     String leader = cluster.awaitLeader();
@@ -105,8 +105,8 @@ class PictureTest {
     cluster.holdTo(Heartbeat.class, follower);
     cluster.elapse(100);
     cluster.start(follower);
-    cluster.elapse(
-        200); // the leader knows of the start, which the held heartbeat was not meant for
+    // The leader learns the new boot id. The held heartbeat is addressed to the old one.
+    cluster.elapse(200);
     cluster.holdNoMore();
     cluster.releaseAll();
     cluster.elapse(200);
@@ -122,7 +122,7 @@ class PictureTest {
   }
 
   @Test
-  void a_run_with_a_recorder_is_the_same_run() {
+  void recording_does_not_change_a_run() {
     FaultSwarm.Result plain = FaultSwarm.run(7, "seed 7");
     FaultSwarm.Result drawn = FaultSwarm.run(7, "seed 7", run -> Picture.of(new Simulation(run)));
     assertThat(drawn.traceHash()).isEqualTo(plain.traceHash());
@@ -144,7 +144,7 @@ class PictureTest {
   }
 
   @Test
-  void a_long_run_is_kept_from_its_end() {
+  void only_the_last_steps_of_a_long_run_are_kept() {
     assertThat(html(7, 300).length()).isLessThan(html(7, 20_000).length() / 3);
   }
 
@@ -173,7 +173,7 @@ class PictureTest {
   }
 
   @Test
-  void commands_stand_in_words_where_they_are_proposed_forwarded_appended_and_committed() {
+  void commands_are_shown_as_text_when_proposed_forwarded_appended_and_committed() {
     Cluster cluster = RaftTestKit.of(Ledger::new).start();
     Picture picture = Picture.of(cluster.simulation());
     String leader = cluster.awaitLeader();
@@ -196,7 +196,7 @@ class PictureTest {
   }
 
   @Test
-  void a_state_machine_that_throws_is_noticed_on_its_lane() {
+  void an_exception_in_apply_is_shown_on_the_members_lane() {
     Cluster cluster = RaftTestKit.of(Ledger::new).start();
     Picture picture = Picture.of(cluster.simulation());
     String leader = cluster.awaitLeader();
@@ -207,7 +207,7 @@ class PictureTest {
   }
 
   @Test
-  void a_difference_of_states_is_noticed_on_the_lane_of_who_differs() {
+  void a_diverged_state_is_shown_on_a_members_lane() {
     Cluster cluster = RaftTestKit.of(Ledger.Salted::new).start();
     Picture picture = Picture.of(cluster.simulation());
     String leader = cluster.awaitLeader();
@@ -220,7 +220,7 @@ class PictureTest {
     assertThat(laneOfViolation(picture)).isNotNegative();
   }
 
-  /** The lane of the violation; it is of the last sort. */
+  /** Returns the lane of the violation, which is the step of kind 6. */
   private static int laneOfViolation(Picture picture) {
     String html = picture.html();
     Matcher row =

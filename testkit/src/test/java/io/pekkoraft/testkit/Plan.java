@@ -9,17 +9,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * All that is drawn for a random run before it begins. In swarms of seeds each run has other kinds
- * of faults switched off, so that those left can go far. A plan can be written as one line,
- * changed, and run again: so a failure is shrunk.
+ * The schedule of a random run, generated before the run starts. Each seed enables only some kinds of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as one line, edited and replayed, which is how failures are shrunk.
  *
- * @param seed draws how the group is set up, see {@link SwarmSetup}, and with {@code chance} all
- *     delays and losses
- * @param chance 0, or another number for other delays than the seed stands for
- * @param members in the group
- * @param faultMicros how long there are faults; then all is calm
- * @param partial whether a stable partial partition comes at the end
- * @param steps in the order of time
+ * @param seed determines the {@link SwarmSetup} and, together with {@code chance}, all delays and losses
+ * @param chance normally 0; another value gives the same steps with different delays
+ * @param members the size of the group
+ * @param faultMicros the duration of the fault phase
+ * @param partial whether the run ends with a lasting partial partition
+ * @param steps the faults and client actions, ordered by time
  */
 record Plan(
     long seed, int chance, int members, long faultMicros, boolean partial, List<Step> steps) {
@@ -28,10 +25,10 @@ record Plan(
   private static final int RARER = 16;
   private static final long SEED_BITS = 0xFFFFFFFFL;
 
-  /** How long clients go on in the calm, at most; they stop when the group has recovered. */
+  /** The longest time that clients keep running after the faults. They stop on recovery. */
   private static final long CALM_MICROS = 12_000 * MICROS_PER_MS;
 
-  /** These break something for good, or for all: once or twice in a run. */
+  /** Faults that are permanent or affect all members. Each occurs at most twice in a run. */
   private static final List<StepKind> RARE =
       List.of(
           StepKind.LOG_DAMAGED,
@@ -42,18 +39,18 @@ record Plan(
 
   private static final List<StepKind> LOSSES = List.of(StepKind.DISK_WIPED, StepKind.LOG_DAMAGED);
 
-  /** These have steps of their own, as not every run has connections. */
+  /** Scheduled separately, because not every run simulates connections. */
   private static final List<StepKind> CONNECTIONS =
       List.of(StepKind.CONNECTIONS_BROKEN, StepKind.CONNECTIONS_SILENT);
 
-  /** So have these, as not every run has an autopilot. */
+  /** Scheduled separately, because not every run has an autopilot. */
   private static final List<StepKind> ABSENCES = List.of(StepKind.AWAY);
 
   Plan {
     steps = List.copyOf(steps);
   }
 
-  /** What this seed stands for. */
+  /** Generates the plan for a seed. */
   static Plan of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int members = random.nextInt(12) == 0 ? 1 : random.nextInt(5) < 3 ? 3 : 5;
@@ -96,31 +93,31 @@ record Plan(
     return new Plan(seed, 0, members, faultMicros, partial, steps);
   }
 
-  /** Most do. What else they draw is the same as without such changes. */
+  /** True for most seeds. Membership changes use a separate random generator. */
   private static boolean changesMembers(long seed) {
-    return seed % 8 != 7 && !isOfStayingMembers(seed);
+    return seed % 8 != 7 && !hasFixedMembers(seed);
   }
 
-  /** In most, members lose their disks again and again, and come back as new ones. */
+  /** True for most seeds. Members then lose their disks repeatedly, and rejoin. */
   private static boolean losesDisks(long seed) {
-    return seed % 8 != 4 && !isOfStayingMembers(seed);
+    return seed % 8 != 4 && !hasFixedMembers(seed);
   }
 
-  private static boolean isOfStayingMembers(long seed) {
+  private static boolean hasFixedMembers(long seed) {
     return seed % 8 == 1 || seed % 8 == 3;
   }
 
-  /** Whether members that lose their disks come back; in the others they are out for good. */
+  /** Returns whether members rejoin after losing their disks, instead of staying out. */
   boolean readmits() {
     return losesDisks(seed) && steps.stream().anyMatch(step -> LOSSES.contains(step.kind()));
   }
 
-  /** An autopilot waits until a member was gone for long, as one leader sees it. */
+  /** Returns whether a step may depose the leader, which restarts the autopilot's wait for an absent member. */
   private static boolean deposes(StepKind kind) {
     return kind == StepKind.TRANSFER || (kind.isFault() && kind != StepKind.WEATHER);
   }
 
-  /** Here clients read all the time, without entries of the log. */
+  /** Returns whether clients read continuously, without appending to the log. */
   static boolean reads(long seed) {
     return seed % 8 == 6;
   }
@@ -163,7 +160,6 @@ record Plan(
     }
   }
 
-  // --- as text
 
   Plan with(List<Step> others) {
     return new Plan(seed, chance, members, faultMicros, partial, others);
@@ -181,7 +177,7 @@ record Plan(
     return new Plan(seed, number, members, faultMicros, partial, steps);
   }
 
-  /** Draws the delays and losses of the run. */
+  /** Returns the seed for the run's delays and losses. */
   long chanceSeed() {
     return seed + chance * 0x9E3779B97F4A7C15L;
   }
@@ -204,7 +200,7 @@ record Plan(
   }
 
   /**
-   * @throws IllegalArgumentException if the text is no plan
+   * @throws IllegalArgumentException if the text is not a plan
    */
   static Plan parse(String text) {
     String[] parts = text.strip().split(",", -1);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A command at which the state machine throws stops applying, and nothing else. */
+/** When the state machine throws, a member stops applying commands but still takes part in Raft. */
 class PoisonedCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -30,7 +30,7 @@ class PoisonedCommandTest {
     return Objects.requireNonNull(operation.outcome());
   }
 
-  /** A command that throws on one member, or, if that is null, on all. */
+  /** Proposes a command that throws on one member, or on all members if {@code only} is null. */
   private Operation poison(String through, @Nullable String only) {
     Operation operation = propose(through);
     cluster.simulator().poison().add(operation.id(), only == null ? null : cluster.member(only));
@@ -60,7 +60,7 @@ class PoisonedCommandTest {
         "all have stopped",
         TIMEOUT,
         () -> cluster.members().stream().allMatch(member -> stopped(member) != null));
-    cluster.elapse(500); // until the leader has heard which snapshots there are
+    cluster.elapse(500); // until the leader knows the members' snapshot indexes
     return Objects.requireNonNull(stopped("a"));
   }
 
@@ -94,9 +94,9 @@ class PoisonedCommandTest {
     assertThat(cluster.members()).allMatch(member -> stopped(member) == null);
   }
 
-  /** The follower that was asked and the leader say the same of it. */
+  /** Both the forwarding follower and the leader report the same cause. */
   @Test
-  void why_a_forwarded_command_is_not_applied_is_said_once() {
+  void the_outcome_of_a_forwarded_command_mentions_the_cause_only_once() {
     String follower = cluster.others(cluster.awaitLeader()).get(0);
     cluster.awaitConverged();
     assertThat(answer(poison(follower, null)))
@@ -116,7 +116,7 @@ class PoisonedCommandTest {
   }
 
   @Test
-  void of_two_commands_that_throw_each_is_skipped_by_itself() {
+  void two_poisoned_commands_are_skipped_separately() {
     String leader = cluster.awaitLeader();
     Operation first = poison(leader, null);
     Operation between = propose(leader);
@@ -137,15 +137,15 @@ class PoisonedCommandTest {
     assertAllApplyAgain();
   }
 
-  /** The first is committed while the second is only in the log. */
+  /** The first skip entry is committed while the second is still uncommitted. */
   @Test
-  void of_two_commands_that_are_skipped_at_once_neither_is_applied_again() {
+  void two_commands_can_be_skipped_concurrently() {
     String leader = cluster.awaitLeader();
     List<SkipOperation> skips = new ArrayList<>();
     long first = ((Outcome.Committed) answer(propose(leader))).index();
     answer(propose(leader));
     cluster.awaitConverged();
-    cluster.elapse(500); // until the leader has heard which snapshots there are
+    cluster.elapse(500); // until the leader knows the members' snapshot indexes
     for (long index = first; index <= first + 1; index++) {
       long hash = cluster.member(leader).state().log().hashAt(index);
       SkippedEntry skipped = new SkippedEntry(index, hash);
@@ -161,16 +161,16 @@ class PoisonedCommandTest {
     return stopped != null && stopped.index() > index;
   }
 
-  /** The entry is in one log more when its leader is gone: the next one commits it. */
+  /** One follower has the skip entry when the leader crashes, and commits it as the next leader. */
   @Test
-  void a_skip_whose_leader_dies_before_it_is_committed_counts_all_the_same() {
+  void a_skip_takes_effect_even_if_the_leader_crashes_before_committing_it() {
     String leader = cluster.awaitLeader();
     answer(poison(leader, null));
     StoppedApplying stopped = awaitAllStopped();
-    String heir = cluster.others(leader).get(0);
+    String successor = cluster.others(leader).get(0);
     String other = cluster.others(leader).get(1);
     cluster.isolate(other);
-    cluster.cutOneWay(heir, leader);
+    cluster.cutOneWay(successor, leader);
     long last = cluster.status(leader).lastIndex();
     SkipOperation skip =
         cluster
@@ -180,23 +180,23 @@ class PoisonedCommandTest {
                 cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
-    cluster.await("one more has it", TIMEOUT, () -> cluster.status(heir).lastIndex() > last);
-    cluster.elapse(50); // it is on that disk too
+    cluster.await("one more has it", TIMEOUT, () -> cluster.status(successor).lastIndex() > last);
+    cluster.elapse(50); // until the successor has flushed the entry
     assertThat(cluster.status(leader).commitIndex()).isEqualTo(last);
     cluster.crash(leader);
     cluster.heal();
-    assertThat(cluster.awaitLeaderAmong(cluster.others(leader))).isEqualTo(heir);
+    assertThat(cluster.awaitLeaderAmong(cluster.others(leader))).isEqualTo(successor);
     cluster.start(leader);
     assertAllApplyAgain();
     assertThat(answer(skip)).isInstanceOf(Outcome.Indeterminate.class);
-    assertThat(skip(heir, stopped.index(), stopped.chainHash()))
+    assertThat(skip(successor, stopped.index(), stopped.chainHash()))
         .isInstanceOf(Outcome.Rejected.class)
         .asString()
         .contains("skipped already");
   }
 
   @Test
-  void a_leader_that_alone_cannot_apply_a_command_hands_over_and_takes_the_state_of_another() {
+  void if_only_the_leader_cannot_apply_a_command_it_hands_over_and_fetches_a_state() {
     String leader = cluster.awaitLeader();
     assertThat(answer(poison(leader, leader))).isInstanceOf(Outcome.Indeterminate.class);
     assertThat(cluster.awaitLeaderAmong(cluster.others(leader))).isNotEqualTo(leader);
@@ -204,7 +204,7 @@ class PoisonedCommandTest {
   }
 
   @Test
-  void a_member_that_went_on_well_for_long_is_helped_at_once_again() {
+  void a_member_fetches_a_state_without_backoff_after_a_long_healthy_period() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
     for (int trouble = 0; trouble < 5; trouble++) {
@@ -215,9 +215,9 @@ class PoisonedCommandTest {
     }
   }
 
-  /** The leader and the one that is away could leave it out by themselves: a majority. */
+  /** The skip is allowed, because the leader and the isolated member are a majority whose snapshots do not include the command. */
   @Test
-  void a_member_whose_snapshot_holds_what_is_skipped_takes_the_state_of_another() {
+  void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
     String leader = cluster.awaitLeader();
     String holds = cluster.others(leader).get(0);
     String away = cluster.others(leader).get(1);
@@ -234,13 +234,13 @@ class PoisonedCommandTest {
     assertAllApplyAgain();
   }
 
-  /** Its member learns at once that the command is committed and that it is skipped. */
+  /** The client's member learns of the commit and of the skip at the same time. */
   @Test
-  void a_client_that_waits_for_a_command_that_is_skipped_hears_that_it_is_not_done() {
+  void a_pending_request_is_rejected_when_its_command_is_skipped() {
     String leader = cluster.awaitLeader();
     String away = cluster.others(leader).get(0);
     String other = cluster.others(leader).get(1);
-    cluster.elapse(500); // until the leader has heard which snapshots there are
+    cluster.elapse(500); // until the leader knows the members' snapshot indexes
     cluster.holdWrites(other);
     Operation operation = propose(away);
     long index = cluster.status(leader).lastIndex() + 1;
@@ -267,9 +267,9 @@ class PoisonedCommandTest {
         .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
-  /** The member hears of the exception when the state of another has replaced its own. */
+  /** The state machine reports the exception only after the member has received a snapshot. */
   @Test
-  void a_snapshot_that_an_exception_has_prevented_is_not_waited_for() {
+  void a_snapshot_prevented_by_an_exception_does_not_block_later_snapshots() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
     cluster.awaitConverged();

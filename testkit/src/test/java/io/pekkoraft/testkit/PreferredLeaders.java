@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * L10: where nothing goes wrong, a preferred member leads, or it is told why not; and the
- * leadership stays there.
+ * Checks L10: in a healthy group, a preferred member becomes the leader and stays the leader, unless the autopilot reports a reason against it.
  */
 final class PreferredLeaders {
   private static final Duration STABLE = Duration.ofSeconds(10);
 
-  /** Changes of members that end late, and members that are steady only then, move it. */
-  private static final int MOST_CHANGES = 5;
+  /** Leadership may move several times, as membership changes finish and members become steady. */
+  private static final int MAX_LEADER_CHANGES = 5;
 
   private final Simulator simulation;
   private final AutopilotSettings settings;
@@ -36,13 +35,13 @@ final class PreferredLeaders {
             .preferAfter()
             .multipliedBy(64 * 3 / 2)
             .plusNanos(simulation.electionTimeoutNanos() * 9);
-    for (int i = 0; i < MOST_CHANGES; i++) {
-      if (!simulation.await(this::leadsWhoShould, longest)) {
+    for (int i = 0; i < MAX_LEADER_CHANGES; i++) {
+      if (!simulation.await(this::hasExpectedLeader, longest)) {
         throw violation("nobody that is preferred within " + longest);
       }
       long term = term();
       simulation.elapse(STABLE);
-      if (term() == term && leadsWhoShould()) {
+      if (term() == term && hasExpectedLeader()) {
         return;
       }
     }
@@ -64,16 +63,16 @@ final class PreferredLeaders {
     return Invariants.of(simulation).elections().highestTerm();
   }
 
-  private boolean leadsWhoShould() {
+  private boolean hasExpectedLeader() {
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && simulation.isMember(node)) {
-        return leads(node);
+        return isExpectedLeader(node);
       }
     }
     return false;
   }
 
-  private boolean leads(SimulatedMember leader) {
+  private boolean isExpectedLeader(SimulatedMember leader) {
     List<NodeId> preferred = settings.preferredLeaders();
     for (NodeId member : preferred) {
       if (member.equals(leader.id())) {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a test says of disks, elections and the end of all trouble, with an own state machine. */
+/** Tests the methods of {@link Cluster} that prepare disks, trigger elections and end faults. */
 class PreparedClusterTest {
   private static final byte[] ONE = {1};
   private static final byte[] FIVE = {5};
@@ -63,7 +63,7 @@ class PreparedClusterTest {
   }
 
   @Test
-  void a_log_that_raft_cannot_have_is_refused() {
+  void an_impossible_log_is_refused() {
     assertThatThrownBy(() -> cluster.writeLog("a", 1)).hasMessageContaining("a runs");
     assertThatThrownBy(() -> cluster.writeTerm("a", 1, null)).hasMessageContaining("a runs");
     down();
@@ -108,7 +108,7 @@ class PreparedClusterTest {
   }
 
   @Test
-  void a_write_under_way_is_on_the_disk_after_a_crash_or_not_as_the_test_says() {
+  void a_test_can_choose_whether_a_pending_write_survives_a_crash() {
     String leader = cluster.awaitLeader();
     cluster.call(leader, ONE);
     for (boolean written : new boolean[] {true, false}) {
@@ -125,7 +125,7 @@ class PreparedClusterTest {
   }
 
   @Test
-  void a_write_that_fails_is_on_the_disk_or_not_as_the_test_says() {
+  void a_test_can_choose_whether_a_failed_write_reaches_the_disk() {
     String leader = cluster.awaitLeader();
     cluster.call(leader, ONE);
     for (boolean stored : new boolean[] {true, false}) {
@@ -153,10 +153,10 @@ class PreparedClusterTest {
   // --- elections
 
   @Test
-  void whose_timer_fires_first_leads() {
+  void the_member_whose_timer_fires_first_is_elected() {
     for (String member : cluster.members()) {
       Cluster group = RaftTestKit.of(Ledger::new).start();
-      group.elapse(Duration.ofMillis(1_001)); // until then nobody votes
+      group.elapse(Duration.ofMillis(1_001)); // members refuse to vote just after their start
       group.fireElectionTimer(member);
       group.elapse(50);
       assertThat(group.leader()).isEqualTo(member);
@@ -181,10 +181,10 @@ class PreparedClusterTest {
         .hasMessageContaining("has no election timer: it is LEADER");
   }
 
-  // --- the end of all trouble
+  // --- ending faults
 
   @Test
-  void in_the_calm_nothing_that_was_said_before_goes_on() {
+  void calm_ends_all_injected_faults() {
     String leader = cluster.awaitLeader();
     List<String> others = cluster.others(leader);
     cluster.hold(AppendEntries.class);
@@ -203,7 +203,7 @@ class PreparedClusterTest {
   }
 
   @Test
-  void who_waits_in_vain_is_told_that_messages_are_held() {
+  void a_wait_that_times_out_mentions_held_messages() {
     String leader = cluster.awaitLeader();
     cluster.hold(AppendEntries.class);
     cluster.propose(leader);

@@ -7,7 +7,7 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A rolling restart goes on when a member is ready: that has to mean that it is back in full. */
+/** A rolling restart proceeds when a member is ready, so a ready member must have caught up. */
 class ReadinessTest {
   private final Cluster cluster = Cluster.of(3);
   private final String leader = cluster.awaitLeader();

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** When a change of the members is refused, and that a refused change has not happened. */
+/** Tests when a membership change is refused, and that a refused change has no effect. */
 class RefusedChangeTest {
   private final Cluster cluster = Cluster.of(3);
   private final String leader = cluster.awaitLeader();

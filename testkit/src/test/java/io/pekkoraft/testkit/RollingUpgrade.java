@@ -7,8 +7,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * Members of a random run are restarted with a newer state machine, in any order and twice; now and
- * then one gets the first back. When all is calm all get the newest, which has to come into force.
+ * Upgrades the state machine during a random run. Members restart in random order with version 2 and later version 3, and are sometimes downgraded to version 1. After the faults, all members get the newest version, which must then take effect.
  */
 final class RollingUpgrade {
   private static final int ONE_OF = 19;
@@ -27,7 +26,7 @@ final class RollingUpgrade {
     this.random = new SplittableRandom(seed * 37 + 4);
   }
 
-  /** One run of so many has one; it draws all else as it would without. */
+  /** Returns whether a seed includes an upgrade, which uses a separate random generator. */
   static boolean isIn(long seed) {
     return seed % ONE_OF == 0;
   }
@@ -52,13 +51,13 @@ final class RollingUpgrade {
     }
   }
 
-  /** All is calm. */
+  /** Upgrades all members. Call this after the faults have ended. */
   void finish() {
     simulation.workload().upgradeAll(NEWEST);
     simulation.nodes().forEach(RollingUpgrade::restart);
   }
 
-  /** One that is out for good holds up the others. */
+  /** Checks that the newest version takes effect, unless a permanently failed member blocks it. */
   void check() {
     boolean whole =
         simulation.nodes().stream().noneMatch(node -> simulation.isMember(node) && node.isOut());

@@ -9,16 +9,16 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs a test that may fail, to look at what JUnit makes of it. */
+/** Runs a test through JUnit's launcher, so that another test can inspect the result. */
 public final class RunByJUnit {
 
   private RunByJUnit() {}
 
   /**
-   * Runs a method of a test class, or of one that is none for the build.
+   * Runs one test method.
    *
-   * @param property a system property that is set meanwhile
-   * @param parameters the types of the method's
+   * @param property a system property that is set during the run
+   * @param parameters the method's parameter types
    */
   public static TestExecutionSummary run(
       Class<?> type, String method, String property, String value, Class<?>... parameters) {

@@ -11,9 +11,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * L12: the disk of a member is copied while it runs, and a second process starts on the copy, whom
- * some of the others reach by the member's name. That one stops for good; the member stays, also
- * after a restart, and the group takes writes all the while.
+ * Checks L12. A second process starts from a copy of a running member's disk, and some peers connect to it instead of the original. The copy must stop permanently. The original must remain a member, even after a restart, and the group must keep committing.
  */
 final class SecondProcess {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -29,7 +27,7 @@ final class SecondProcess {
     this.random = new SplittableRandom(seed * 31);
   }
 
-  /** Nothing else may be wrong. */
+  /** Runs the scenario. The group must be healthy. */
   void check() {
     List<SimulatedMember> able = simulation.nodes().stream().filter(serving::isSpare).toList();
     if (able.isEmpty()) {

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Many seeds on two threads. Of those that fail, one for each invariant is told, and the first is
- * shrunk.
+ * Runs many seeds of {@link FaultSwarm} in parallel. Reports one failing seed for each violated invariant, and shrinks the first failure.
  */
 final class SeedRuns {
   private static final int THREADS = Integer.getInteger("raft.threads", 2);
@@ -30,7 +29,7 @@ final class SeedRuns {
   private final Map<String, Long> failedSeeds = new LinkedHashMap<>();
 
   /**
-   * @param durationNanos goes on with further seeds for so long at least
+   * @param durationNanos the minimum run time; more seeds are run until it has passed
    */
   SeedRuns(long first, long seeds, long durationNanos) {
     this.first = first;
@@ -133,7 +132,7 @@ final class SeedRuns {
     return operations;
   }
 
-  /** Events a second, of one thread. */
+  /** Returns the number of events per second and thread. */
   long rate() {
     return Math.round(events / (busyNanos / 1e9));
   }

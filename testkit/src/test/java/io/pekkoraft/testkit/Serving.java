@@ -5,7 +5,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.safety.Quorums;
 
-/** The voters that are well, and whether the group can do without one of them. */
+/** Determines which voters are healthy, and whether the group can do without one of them. */
 final class Serving {
   private final Simulator simulation;
 
@@ -22,7 +22,7 @@ final class Serving {
         && !simulation.invariants().hasFailed(node);
   }
 
-  /** Whether the others are a majority. */
+  /** Returns whether this voter is healthy, and the other healthy voters are a majority. */
   boolean isSpare(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return !now.isJoint()

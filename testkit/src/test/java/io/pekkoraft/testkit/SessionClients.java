@@ -14,16 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Clients with sessions: each asks any member for its commands, again and again until it knows what
- * became of them, also while an earlier attempt is still under way. Now and then one is silent for
- * longer than its session lasts.
+ * Simulated clients that use sessions. A client retries each command on random members until the outcome is known, even while an earlier attempt is in flight. Sometimes a client stays idle until its session expires.
  */
 final class SessionClients {
   private static final int CLIENTS = 3;
   private static final int MOST_WAITING = 4;
   private static final long MILLI = 1_000_000;
 
-  /** Numbers of commands that no other client has, and that start no timers. */
+  /** The start of a range of operation ids that no other client uses, and that start no timers. */
   private static final long FIRST_OPERATION = 1L << 40;
 
   private final Simulator simulation;
@@ -40,23 +38,23 @@ final class SessionClients {
     this.goOn = goOn;
   }
 
-  /** One run of so many has such clients; it draws all else as it would without them. */
+  /** Every 13th seed has session clients. They use a separate random generator. */
   static final int ONE_OF = 13;
 
-  /** The same, with commands that start timers. */
+  /** Every 17th seed has session clients whose commands start timers. */
   static final int ONE_OF_WITH_TIMERS = 17;
 
   static boolean isIn(long seed) {
     return seed % ONE_OF == 0 || seed % ONE_OF_WITH_TIMERS == 0 || besideReaders(seed);
   }
 
-  /** The same in one of four runs in which others read all the time. */
+  /** Selects a quarter of the seeds with continuous reads, which also get sessions and timers. */
   private static boolean besideReaders(long seed) {
     return Plan.reads(seed) && seed % 32 == 30;
   }
 
   /**
-   * @param goOn false when they are to ask no more
+   * @param goOn returns false when the clients should stop
    */
   static void begin(Simulator simulation, long seed, BooleanSupplier goOn) {
     SessionClients clients = new SessionClients(simulation, seed, goOn);
@@ -95,7 +93,7 @@ final class SessionClients {
     return ByteBuffer.allocate(Long.BYTES).putLong(operation).array();
   }
 
-  /** One session after the other. */
+  /** A client that opens a new session whenever its previous one has ended. */
   private final class Client {
     private final long liveMillis = random.nextLong(2_000, 20_000);
     private TreeSet<Long> waiting = new TreeSet<>();
@@ -126,7 +124,7 @@ final class SessionClients {
       }
       if (timers && random.nextBoolean()) {
         SessionClients.this.ask(
-            new SessionRequest.Timed(command(nextOperation++)), outcome -> {}); // and never again
+            new SessionRequest.Timed(command(nextOperation++)), outcome -> {}); // not retried
       }
       long opened = session;
       later(
@@ -154,7 +152,7 @@ final class SessionClients {
 
       void ask() {
         if (session != of) {
-          return; // given up with its session
+          return; // the command's session has ended
         }
         SessionClients.this.ask(
             new SessionRequest.Command(of, number, waiting.first(), command), this::answered);

@@ -1,32 +1,32 @@
 package io.pekkoraft.testkit;
 
-/** A machine on which a session runs: a member's, or one that runs no member. */
+/** A simulated machine that runs a session, with or without a member. */
 interface SessionMachine {
 
   String name();
 
-  /** Its place in the network. */
+  /** Returns the machine's index in the network. */
   int index();
 
   boolean isRunning();
 
-  /** The boot id of the process that runs; only while one does. */
+  /** Returns the boot id of the current process. The machine must be running. */
   long bootId();
 
-  /** What its clock shows. */
+  /** Returns the time on the machine's own clock. */
   long localNanos();
 
-  /** The virtual time that passes while its clock counts so much. */
+  /** Converts a duration on the machine's own clock to virtual time. */
   long virtualDuration(long ownNanos);
 
-  /** When its process was paused last, in virtual time. */
+  /** Returns the virtual time at which the process was last paused. */
   long pausedNanos();
 
   boolean isPaused();
 
-  /** Does something later, in this run of the process, when it is not paused. */
+  /** Schedules a task in the current process. A pause delays the task, and a crash drops it. */
   void later(long afterNanos, Runnable what);
 
-  /** Lets something arrive, in whatever run the process is then. */
+  /** Schedules a delivery to whichever process runs on the machine at that time. */
   void arrives(long atNanos, Runnable what);
 }

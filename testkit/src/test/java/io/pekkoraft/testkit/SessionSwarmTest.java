@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Those runs of {@link FaultSwarm} that have clients with sessions. */
+/** Runs the seeds of {@link FaultSwarm} that have clients with sessions. */
 @Tag("sweep")
 class SessionSwarmTest {
   private static final int RUNS = Integer.getInteger("raft.session.runs", 4);
 
   @Test
-  void whatever_happens_a_command_of_a_session_takes_effect_once() {
+  void a_session_command_takes_effect_once_under_faults() {
     long answered = 0;
     long retried = 0;
     long over = 0;
@@ -29,7 +29,7 @@ class SessionSwarmTest {
   }
 
   @Test
-  void whatever_happens_a_timer_is_due_once_everywhere_and_effects_are_carried_out() {
+  void timers_fire_once_on_each_member_and_effects_run_under_faults() {
     long due = 0;
     long effects = 0;
     for (long run = 1; run <= RUNS; run++) {

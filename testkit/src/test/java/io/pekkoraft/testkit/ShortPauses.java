@@ -5,13 +5,12 @@ import io.pekkoraft.testkit.engine.Simulator;
 import java.util.SplittableRandom;
 
 /**
- * Members that stand still again and again, each by itself, as processes do whose garbage collector
- * is busy: what arrives meanwhile waits, and so do timers.
+ * Pauses members repeatedly and independently, as garbage collection does. Messages and timers wait until the pause ends.
  */
 final class ShortPauses {
   private static final long NANOS_PER_MS = 1_000_000;
 
-  /** Until the threads that read the network have caught up. */
+  /** The time that the network threads need to catch up after a pause. */
   private static final long UNREAD_NANOS = 3 * NANOS_PER_MS;
 
   private final Simulator simulation;
@@ -22,7 +21,7 @@ final class ShortPauses {
   private boolean over;
 
   /**
-   * @param gapMillis between two pauses of a member, at most
+   * @param gapMillis the longest time between two pauses of a member
    */
   ShortPauses(
       Simulator simulation,

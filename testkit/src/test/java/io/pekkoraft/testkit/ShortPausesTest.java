@@ -11,13 +11,13 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Default timeouts, and members that stand still for 100 to 400 ms again and again. */
+/** Members with the default timeouts are paused repeatedly, for 100 to 400 ms. */
 @Tag("slow")
 class ShortPausesTest {
   private static final int SEEDS = Integer.getInteger("raft.pauses.seeds", 20);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private static Simulator led(long seed) {
+  private static Simulator startWithLeader(long seed) {
     Simulator simulation =
         CheckedSimulator.of(3, NodeSettings.DEFAULTS, 0, seed, "ShortPausesTest, seed " + seed);
     simulation.nodes().forEach(SimulatedMember::start);
@@ -35,11 +35,11 @@ class ShortPausesTest {
   }
 
   @Test
-  void pauses_and_what_queues_meanwhile_cost_no_election() {
+  void short_pauses_cause_no_election() {
     long elections = 0;
     long pauses = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Simulator simulation = led(seed);
+      Simulator simulation = startWithLeader(seed);
       long before = simulation.counters().get(Counters.Kind.ELECTION);
       new ShortPauses(simulation, new SplittableRandom(seed), 100, 400, 1_000).begin();
       simulation.elapse(MINUTE);
@@ -50,11 +50,11 @@ class ShortPausesTest {
     assertThat(elections).isZero();
   }
 
-  /** Each of ten heartbeats may be late by a pause. */
+  /** The time limit allows for ten heartbeats, each delayed by a pause. */
   @Test
-  void a_leader_that_is_heard_but_hears_nobody_gives_up_in_spite_of_its_pauses() {
+  void a_leader_that_receives_no_replies_steps_down_despite_its_pauses() {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Simulator simulation = led(seed);
+      Simulator simulation = startWithLeader(seed);
       SimulatedMember leader = leader(simulation);
       new ShortPauses(simulation, new SplittableRandom(seed), 100, 400, 200).begin();
       for (SimulatedMember other : simulation.nodes()) {

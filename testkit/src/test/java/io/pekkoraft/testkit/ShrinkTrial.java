@@ -6,7 +6,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One random run, and if it fails, the smallest that fails in the same way; a trial for mutants.
+ * A trial for mutants that runs one seed, and shrinks the run if it fails.
  * Loaded by name, see {@code Trial}.
  */
 public final class ShrinkTrial implements LongFunction<@Nullable String> {
@@ -17,9 +17,7 @@ public final class ShrinkTrial implements LongFunction<@Nullable String> {
   }
 
   /**
-   * @return the invariant, how many events led to its violation in the shrunk run, and the
-   *     invariant that this run violates when it runs again, with tabs between; null if nothing
-   *     fails
+   * Returns null if the seed passes. Otherwise returns three tab-separated fields: the violated invariant, the number of events in the shrunk run, and the invariant that a replay violates.
    */
   @Override
   public @Nullable String apply(long seed) {

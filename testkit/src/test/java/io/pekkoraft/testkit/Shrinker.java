@@ -10,24 +10,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a failing plan small: fewer members, fewer kinds of faults, fewer steps, less time, as long
- * as the same invariant is violated (delta debugging). Of what is left a person can read every
- * event.
+ * Shrinks a failing plan by delta debugging. It reduces the members, kinds of faults, steps and time for as long as the same invariant is violated.
  */
 final class Shrinker {
-  /** Enough for a person to read. */
+  /** The target size of a run, which is small enough to read. */
   static final long FEW_EVENTS = 200;
 
   private static final int MOST_CHANCES = 200;
 
-  /** A group that is left alone has its first leader by then. */
+  /** The time by which a group without faults has elected its first leader. */
   private static final long FORMED_MICROS = 2_500_000;
 
   /**
-   * A failure.
+   * A failed run.
    *
-   * @param events how many there were until the violation
-   * @param nanos when it happened
+   * @param events the number of events up to the violation
+   * @param nanos the virtual time of the violation
    */
   record Failure(Plan plan, String invariant, String report, long events, long nanos) {}
 
@@ -37,8 +35,8 @@ final class Shrinker {
   private int runs;
 
   /**
-   * @param tamper what is broken on purpose in every run
-   * @param limitNanos of real time; what was found by then is the result
+   * @param tamper modifies the simulator before each run
+   * @param limitNanos the real time after which the smallest failure so far is returned
    */
   Shrinker(Failure failure, Consumer<Simulator> tamper, long limitNanos) {
     this.best = failure;
@@ -104,7 +102,7 @@ final class Shrinker {
     return System.nanoTime() < endNanos;
   }
 
-  /** Takes a smaller plan if it fails in the same way, and no later. */
+  /** Adopts a plan if it violates the same invariant, and needs no more events to do so. */
   private boolean accept(Plan plan) {
     if (plan.equals(best.plan()) || !hasTime()) {
       return false;
@@ -123,7 +121,7 @@ final class Shrinker {
     return smaller;
   }
 
-  /** What comes after the violation does not matter. */
+  /** Drops the steps that come after the violation. */
   private void endAtViolation() {
     long endMicros = best.nanos() / Step.NANOS_PER_MICRO + 1;
     Plan plan = best.plan();
@@ -154,7 +152,7 @@ final class Shrinker {
     }
   }
 
-  /** Leaves out ever smaller runs of steps. */
+  /** Tries to remove blocks of consecutive steps, halving the block size in each round. */
   private void fewerSteps() {
     for (int length = Math.max(1, best.plan().steps().size() / 2); ; length /= 2) {
       int from = 0;
@@ -171,19 +169,19 @@ final class Shrinker {
     }
   }
 
-  /** Lets each step, and the calm, come sooner after the one before. */
+  /** Shortens the gap before each step, and before the end of the faults. */
   private void lessTime() {
     for (int i = 0; i < best.plan().steps().size() && hasTime(); i++) {
       long gap = gapBefore(i);
       for (long less = gap; less > 1_000 && !accept(sooner(best.plan(), i, less)); less /= 2) {
-        // half of that, then
+        // retry with half the reduction
       }
     }
     long last = best.plan().steps().stream().mapToLong(Step::atMicros).max().orElse(0);
     for (long less = best.plan().faultMicros() - last;
         less > 1_000 && !accept(best.plan().withFaultsFor(best.plan().faultMicros() - less));
         less /= 2) {
-      // half of that, then
+      // retry with half the reduction
     }
   }
 
@@ -200,7 +198,7 @@ final class Shrinker {
     return plan.with(steps).withFaultsFor(Math.max(1, plan.faultMicros() - micros));
   }
 
-  /** With other delays, and other members first, it may happen sooner. */
+  /** Tries other random delays, which may lead to the violation sooner. */
   private void otherChance() {
     for (int chance = 1; chance <= MOST_CHANCES && best.events() > FEW_EVENTS; chance++) {
       accept(best.plan().withChance(chance));
@@ -208,7 +206,7 @@ final class Shrinker {
   }
 
   /**
-   * A step may be needed only because the delays after it would be others without it. So the last
+   * A step may matter only because removing it changes the later random delays. So the last
    * steps are tried right after the first election, with many other delays.
    */
   private void lastStepsAlone() {

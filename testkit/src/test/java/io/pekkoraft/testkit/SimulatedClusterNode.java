@@ -35,8 +35,8 @@ final class SimulatedClusterNode implements ClusterPort {
   private long firstEpoch;
 
   /**
-   * @param memberEpoch 0 if its process has no member
-   * @param seed the node that it joins; null if it forms a Cluster of its own
+   * @param memberEpoch the epoch of the process's member, or 0 if it has no member
+   * @param seed the node to join, or null to form a new Cluster
    */
   SimulatedClusterNode(
       DowningSwarm world,
@@ -85,17 +85,17 @@ final class SimulatedClusterNode implements ClusterPort {
     return view.getOrDefault(other, Status.MEMBER) != Status.MEMBER;
   }
 
-  /** The epoch in which it first ran, or else the one that it is bound to now. */
+  /** Returns the epoch of the node's first handler, or the current epoch if none has run. */
   long firstEpoch() {
     return firstEpoch == 0 ? agent.epoch() : firstEpoch;
   }
 
-  /** When it last began a handler, in virtual time. */
+  /** Returns the virtual time at which the node last began a handler. */
   long handledNanos() {
     return handledNanos;
   }
 
-  /** Whether it has shards, although no freeze has kept it from stopping them. */
+  /** Returns whether the node still has shards, and no pause explains why they were not stopped. */
   boolean hasFailedToStop() {
     return hasWork && !machine.isPaused() && machine.pausedNanos() < handledNanos;
   }

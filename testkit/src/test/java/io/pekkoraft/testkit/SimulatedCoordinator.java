@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The production {@link Grants} beside one run of a member. */
+/** Runs the production {@link Grants} in one process of a member. */
 final class SimulatedCoordinator {
   private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -86,7 +86,7 @@ final class SimulatedCoordinator {
     }
   }
 
-  /** A busy member takes its time to draw what is proposed. */
+  /** Returns how long a proposal waits in the member's queue. A busy member takes longer. */
   private long untilHandled() {
     boolean busy = world.isRestless() && random.nextInt(5) == 0;
     return random.nextLong(busy ? 1_000_000_000 : 1_000_000);

@@ -13,8 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production {@link Holding} in one run of a process, with instances that handle messages all
- * the time, and an owner that takes leases and gives them back.
+ * Runs the production {@link Holding} in one process. Its singletons handle messages continuously, and leases are acquired and released at random.
  */
 final class SimulatedSession {
   private static final int SILENT_INTERVALS = 3;
@@ -33,7 +32,7 @@ final class SimulatedSession {
   private long sentNanos;
 
   /**
-   * @param endedBootIds what the machine's disk knows of its earlier processes
+   * @param endedBootIds the boot ids of the machine's earlier processes
    */
   SimulatedSession(CoordinationSimulation world, SessionMachine machine, List<Long> endedBootIds) {
     this.world = world;
@@ -45,7 +44,7 @@ final class SimulatedSession {
     world.names().forEach(holding::watch);
   }
 
-  /** True unless its process has ended. */
+  /** Returns whether the session's process is still running. */
   boolean isAlive() {
     return machine.isRunning() && machine.bootId() == bootId;
   }
@@ -58,7 +57,7 @@ final class SimulatedSession {
     return machine;
   }
 
-  /** What any thread of the process would be told now. */
+  /** Returns whether this session holds a valid lease on the name, by its own clock. */
   boolean holds(String name) {
     Long token = holding.token(name);
     return token != null && holding.holds(name, token, machine.localNanos());
@@ -138,7 +137,7 @@ final class SimulatedSession {
     }
   }
 
-  /** Asks for a lease, as its user may. */
+  /** Tries to acquire a random lease. */
   private void lease() {
     List<String> leases = world.leases();
     String name = leases.get(random.nextInt(leases.size()));
@@ -148,7 +147,7 @@ final class SimulatedSession {
     }
   }
 
-  /** Hosts a name no more, and soon is ready to host it again. */
+  /** Stops hosting a random singleton, and offers to host it again a little later. */
   private void giveAway() {
     List<String> names = world.names();
     String name = names.get(random.nextInt(names.size()));
@@ -160,7 +159,7 @@ final class SimulatedSession {
     }
   }
 
-  /** What acts under a name, as the gate lets it. */
+  /** A singleton instance, which begins a handler only while its lease is valid. */
   private final class Instance {
     private final String name;
     private final long token;
@@ -214,7 +213,7 @@ final class SimulatedSession {
       return random.nextLong(world.longestGapNanos());
     }
 
-    /** The handler that runs comes to its end first. */
+    /** Stops after the current handler has finished. */
     private void stop() {
       stopping = true;
       if (!handling) {

@@ -13,7 +13,7 @@ import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A database cannot go back behind its last commit, of which the log may know nothing. */
+/** A command cannot be skipped once the databases have committed it, even if no snapshot in the log records that commit. */
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -28,7 +28,7 @@ class SkipWithDatabaseTest {
     cluster.awaitConverged();
   }
 
-  /** The index of a new command, when all know that it is committed. */
+  /** Proposes a command, lets all members commit it, and returns its index. */
   private long command() {
     cluster.propose(leader);
     cluster.elapse(500);
@@ -78,7 +78,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void what_the_databases_committed_just_before_a_crash_is_not_skipped() {
+  void a_command_that_the_databases_committed_just_before_a_crash_is_not_skipped() {
     long index = command();
     cluster.members().forEach(this::crashAfterCommit);
     lead("a");
@@ -89,7 +89,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void followers_whose_databases_hold_a_command_make_no_majority_for_skipping_it() {
+  void a_skip_is_refused_if_the_databases_of_both_followers_include_the_command() {
     lead("b");
     long index = command();
     cluster.others(leader).forEach(this::crashAfterCommit);
@@ -98,7 +98,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void nothing_is_skipped_before_the_database_of_the_leader_has_said_what_it_holds() {
+  void a_skip_is_refused_until_the_leaders_database_has_reported_its_index() {
     long index = command();
     crashAfterCommit("a");
     cluster.holdStateMachine("a");
@@ -107,7 +107,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void what_the_databases_are_about_to_commit_is_not_skipped() {
+  void a_command_that_the_databases_are_about_to_commit_is_not_skipped() {
     cluster.members().forEach(cluster::holdStateMachine);
     long index = command();
     cluster.members().forEach(this::askForSnapshot);
@@ -115,9 +115,9 @@ class SkipWithDatabaseTest {
     assertAllGoOn();
   }
 
-  /** The state machines were handed the command, and have not told of it yet. */
+  /** The state machines have received the command, but have not yet reported it as applied. */
   @Test
-  void what_is_about_to_be_skipped_is_not_committed_to_a_database() {
+  void a_command_with_a_pending_skip_is_not_committed_to_a_database() {
     cluster.members().forEach(cluster::holdStateMachine);
     SkipOperation skip = skip(command());
     cluster.elapse(100);
@@ -127,7 +127,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void a_commit_that_an_exception_has_prevented_is_no_obstacle() {
+  void a_database_commit_prevented_by_an_exception_does_not_block_the_skip() {
     cluster.members().forEach(cluster::holdStateMachine);
     simulation.poison().add(cluster.propose(leader).id(), null);
     long index = command() - 1;

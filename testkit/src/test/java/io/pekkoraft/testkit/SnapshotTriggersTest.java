@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When snapshots are taken, and when not. */
+/** Tests the conditions that trigger a snapshot. */
 class SnapshotTriggersTest {
   private static Cluster cluster(SnapshotSettings snapshots) {
     Cluster cluster =
@@ -36,7 +36,7 @@ class SnapshotTriggersTest {
   }
 
   @Test
-  void one_is_taken_after_so_many_entries() {
+  void a_snapshot_is_taken_after_the_configured_number_of_entries() {
     Cluster cluster = cluster(new SnapshotSettings(100L, null, 1));
     apply(cluster, 50);
     assertThat(cluster.members()).allMatch(member -> cluster.status(member).snapshotIndex() == 0);
@@ -46,7 +46,7 @@ class SnapshotTriggersTest {
   }
 
   @Test
-  void one_is_taken_after_so_long_if_anything_was_applied() {
+  void a_snapshot_is_taken_after_the_configured_interval_if_anything_was_applied() {
     Cluster cluster = cluster(new SnapshotSettings(null, Duration.ofMinutes(1), 1));
     apply(cluster, 5);
     assertThat(cluster.members()).allMatch(member -> cluster.status(member).snapshotIndex() == 0);
@@ -58,9 +58,9 @@ class SnapshotTriggersTest {
         .allMatch(member -> cluster.status(member).snapshotIndex() == index);
   }
 
-  /** Commands come faster than they are applied, so the log is always full of what is not. */
+  /** Commands arrive faster than they are applied, so the log stays full of unapplied entries. */
   @Test
-  void a_state_machine_that_lags_writes_only_snapshots_that_make_much_room() {
+  void a_lagging_state_machine_takes_a_snapshot_only_if_it_frees_much_of_the_log() {
     int retainedBytes = 8 << 20;
     int commandBytes = 128 << 10;
     NodeSettings settings =
@@ -96,11 +96,11 @@ class SnapshotTriggersTest {
                 .operations()
                 .propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
 
-    long entriesOfOneRoom = retainedBytes / LogEntry.heapBytes(commandBytes);
+    long entriesInFullLog = retainedBytes / LogEntry.heapBytes(commandBytes);
     cluster.await(
         "more is applied than the log takes",
         Duration.ofMinutes(2),
-        () -> cluster.appliedIndex(member) > 5 * entriesOfOneRoom);
+        () -> cluster.appliedIndex(member) > 5 * entriesInFullLog);
     assertThat(taken).hasSizeBetween(4, 10);
   }
 }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower that needs a snapshot while its leader takes writes, and takes the next snapshots. */
+/** A follower fetches a snapshot while the leader keeps committing and taking newer snapshots. */
 class SnapshotUnderLoadTest {
   private static final int COMMAND = 16 * 1024;
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class SnapshotUnderLoadTest {
     }
   }
 
-  /** The defaults, with a twentieth of the room for the log. */
+  /** Returns the default settings with a twentieth of the log's size limit. */
   private static NodeSettings settings() {
     NodeSettings defaults = NodeSettings.DEFAULTS;
     return new NodeSettings(
@@ -73,8 +73,8 @@ class SnapshotUnderLoadTest {
   private final String follower = cluster.others(leader).get(0);
   private final List<Operation> operations = new ArrayList<>();
 
-  /** Each message takes 5 ms; the leader's log does not reach back to the follower any more. */
-  private void loseTouch(int bytesPerSecond) {
+  /** Crashes the follower, and writes until the leader has compacted the entries that the follower needs. Each message takes 5 ms. */
+  private void leaveFollowerBehind(int bytesPerSecond) {
     for (int from = 0; from < 3; from++) {
       for (int to = 0; to < 3; to++) {
         SimulatedLinks.Link link = cluster.simulator().network().link(from, to);
@@ -102,15 +102,15 @@ class SnapshotUnderLoadTest {
   }
 
   @Test
-  void it_arrives_though_a_part_takes_longer_than_the_log_has_room() {
-    loseTouch(2_500_000);
+  void the_follower_catches_up_although_the_log_fills_quickly() {
+    leaveFollowerBehind(2_500_000);
     assertThat(catchUp()).isLessThan(Duration.ofSeconds(2));
   }
 
-  /** The next snapshot would be due before this one is there; and heartbeats share its link. */
+  /** The next snapshot is due before the transfer ends, and heartbeats use the same link. */
   @Test
-  void it_arrives_over_a_slow_link_and_nothing_waits_behind_it() {
-    loseTouch(1_500_000);
+  void a_transfer_over_a_slow_link_blocks_neither_heartbeats_nor_commits() {
+    leaveFollowerBehind(1_500_000);
     long term = cluster.term(leader);
     for (String member : cluster.others(follower)) {
       cluster.simulator().network().uplink(cluster.member(member).index()).limit(6_000_000);

@@ -28,22 +28,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A follower asks for pre-votes; grants, and words of its leader, are on their way to it. In every
- * order in which they can come, with any of them lost, doubled or from a round before: only grants
- * of the present round that come before the first word of the leader count (thesis 9.6). Each order
- * is a run of its own, held against a model of a few lines.
+ * Checks every delivery order of the race in {@link StaleGrantTest}.
+ *
+ * <p>A follower has asked for pre-votes. Both the grants and some messages from the leader are in flight. Any of them may be lost, and a grant may be duplicated or belong to the previous round. A grant may count only if it belongs to the current round and arrives before any message from the leader (thesis 9.6). Each order runs in a new group, and is compared with {@link #expectsElection}.
  */
 @Tag("sweep")
 class StaleGrantEnumerationTest {
   private static final String LEADER = "a";
   private static final String ASKER = "b";
 
-  /** A message that is on its way to the asker. */
-  private enum Flight {
+  /** A message in flight to the member that asks for pre-votes. */
+  private enum InFlight {
     GRANT_C("c", true),
     GRANT_D("d", true),
     GRANT_E("e", true),
-    /** Of the round before. */
+    /** The old grants belong to the previous round. */
     OLD_GRANT_C("c", false),
     OLD_GRANT_D("d", false),
     HEARTBEAT("", false),
@@ -53,21 +52,21 @@ class StaleGrantEnumerationTest {
     final String voter;
     final boolean counts;
 
-    Flight(String voter, boolean counts) {
+    InFlight(String voter, boolean counts) {
       this.voter = voter;
       this.counts = counts;
     }
 
-    boolean isContact() {
+    boolean isLeaderContact() {
       return voter.isEmpty();
     }
   }
 
-  /** What may be: a candidate when a majority has granted before the leader was heard. */
-  private static boolean mayPromote(int size, List<Flight> order) {
+  /** The model: an election starts if a majority grants before any message from the leader. */
+  private static boolean expectsElection(int size, List<InFlight> order) {
     Set<String> granted = new HashSet<>();
-    for (Flight flight : order) {
-      if (flight.isContact()) {
+    for (InFlight flight : order) {
+      if (flight.isLeaderContact()) {
         return false;
       }
       if (flight.counts) {
@@ -80,7 +79,7 @@ class StaleGrantEnumerationTest {
     return false;
   }
 
-  /** One run, up to the moment when the grants of the second round are on their way. */
+  /** A group in which b has begun its second pre-vote round. The network holds the grants of both rounds, and the leader's messages. */
   private static final class Run {
     final Stage stage;
     final long term;
@@ -100,13 +99,13 @@ class StaleGrantEnumerationTest {
       must(
           "all alike",
           stage.await(() -> stage.isConverged(stage.cluster().members()), Duration.ofSeconds(1)));
-      stage.messages().hold(e -> isFrom(e, LEADER) && isContact(e.message()));
+      stage.messages().hold(e -> isFrom(e, LEADER) && isLeaderContact(e.message()));
       stage.messages().hold(e -> e.message() instanceof PreVoteReply);
       stage.cluster().elapse(Duration.ofMillis(150));
       stage.propose(LEADER, 16, Duration.ofSeconds(30), outcome -> {});
-      must("b asks", stage.await(this::asks, Duration.ofSeconds(2)));
-      firstRound = asked();
-      must("b asks again", stage.await(() -> asked() > firstRound, Duration.ofSeconds(2)));
+      must("b asks", stage.await(this::isPreCandidate, Duration.ofSeconds(2)));
+      firstRound = latestRound();
+      must("b asks again", stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
       stage.cluster().elapse(Duration.ofMillis(3));
       term = stage.cluster().term(ASKER);
       onDisk = stage.cluster().member(ASKER).disk().hardState();
@@ -116,11 +115,11 @@ class StaleGrantEnumerationTest {
       assertThat(holds).as(what).isTrue();
     }
 
-    private boolean asks() {
+    private boolean isPreCandidate() {
       return stage.cluster().role(ASKER) == RaftStatus.Role.PRE_CANDIDATE;
     }
 
-    private long asked() {
+    private long latestRound() {
       return stage.messages().sent(e -> isFrom(e, ASKER)).stream()
           .filter(e -> e.message() instanceof PeerMessage.PreVoteRequest)
           .mapToLong(e -> ((PeerMessage.PreVoteRequest) e.message()).round())
@@ -132,12 +131,12 @@ class StaleGrantEnumerationTest {
       return envelope.header().from().value().equals(from);
     }
 
-    private static boolean isContact(PeerMessage message) {
+    private static boolean isLeaderContact(PeerMessage message) {
       return message instanceof Heartbeat || message instanceof AppendEntries;
     }
 
-    void deliver(Flight flight) {
-      if (flight == Flight.SNAPSHOT_PART) {
+    void deliver(InFlight flight) {
+      if (flight == InFlight.SNAPSHOT_PART) {
         LogPosition position = new LogPosition(term, 100);
         SnapshotDescriptor snapshot =
             new SnapshotDescriptor(
@@ -151,18 +150,18 @@ class StaleGrantEnumerationTest {
                 null);
         return;
       }
-      List<Envelope> matching = stage.messages().held(e -> is(e, flight));
+      List<Envelope> matching = stage.messages().held(e -> matches(e, flight));
       must(flight + " is on its way", !matching.isEmpty());
-      stage.cluster().deliver(matching.get(0)); // and it stays there: it may come again
+      stage.cluster().deliver(matching.get(0)); // stays held, so it can be delivered twice
     }
 
-    private boolean is(Envelope envelope, Flight flight) {
+    private boolean matches(Envelope envelope, InFlight flight) {
       if (!envelope.header().to().equals(NodeId.of(ASKER))) {
         return false;
       }
       PeerMessage message = envelope.message();
-      if (flight.isContact()) {
-        return flight == Flight.HEARTBEAT
+      if (flight.isLeaderContact()) {
+        return flight == InFlight.HEARTBEAT
             ? message instanceof Heartbeat
             : message instanceof AppendEntries append && !append.slice().isEmpty();
       }
@@ -180,18 +179,19 @@ class StaleGrantEnumerationTest {
     }
   }
 
-  private static boolean play(int size, List<Flight> order) {
+  /** Runs one delivery order, and returns whether it led to an election. */
+  private static boolean play(int size, List<InFlight> order) {
     Run run = new Run(size);
     order.forEach(run::deliver);
-    boolean promoted = mayPromote(size, order);
+    boolean promoted = expectsElection(size, order);
     assertThat(run.stoodForElection()).as("%s of %s", order, size).isEqualTo(promoted);
     if (promoted) {
       assertThat(run.stage.cluster().term(ASKER)).isEqualTo(run.term + 1);
     } else {
-      boolean heard = order.stream().anyMatch(Flight::isContact);
+      boolean heard = order.stream().anyMatch(InFlight::isLeaderContact);
       if (heard) {
         assertThat(run.stage.cluster().role(ASKER)).isEqualTo(RaftStatus.Role.FOLLOWER);
-        run.stage.cluster().elapse(Duration.ofMillis(999)); // not before the next real timeout
+        run.stage.cluster().elapse(Duration.ofMillis(999)); // just under the election timeout
         assertThat(run.stoodForElection()).as("%s of %s, later", order, size).isFalse();
       }
       assertThat(run.stage.cluster().term(ASKER)).isEqualTo(run.term);
@@ -209,22 +209,22 @@ class StaleGrantEnumerationTest {
     return promoted;
   }
 
-  /** Plays every order of every part of these; equal ones are not told apart. */
+  /** Runs each distinct order of each subset of the remaining messages. Counts the runs without an election in {@code counts[0]}, and the others in {@code counts[1]}. */
   private static void enumerate(
-      int size, List<Flight> chosen, SortedMap<Flight, Integer> left, long[] counts) {
+      int size, List<InFlight> chosen, SortedMap<InFlight, Integer> left, long[] counts) {
     counts[play(size, chosen) ? 1 : 0]++;
-    for (Flight next : List.copyOf(left.keySet())) {
-      TreeMap<Flight, Integer> rest = new TreeMap<>(left);
+    for (InFlight next : List.copyOf(left.keySet())) {
+      TreeMap<InFlight, Integer> rest = new TreeMap<>(left);
       rest.merge(next, -1, (one, other) -> one + other == 0 ? null : one + other);
-      List<Flight> longer = new ArrayList<>(chosen);
+      List<InFlight> longer = new ArrayList<>(chosen);
       longer.add(next);
       enumerate(size, longer, rest, counts);
     }
   }
 
-  private static long[] enumerate(int size, Flight... flights) {
-    TreeMap<Flight, Integer> left = new TreeMap<>();
-    for (Flight flight : flights) {
+  private static long[] enumerate(int size, InFlight... flights) {
+    TreeMap<InFlight, Integer> left = new TreeMap<>();
+    for (InFlight flight : flights) {
       left.merge(flight, 1, Integer::sum);
     }
     long[] counts = new long[2];
@@ -243,7 +243,7 @@ class StaleGrantEnumerationTest {
   }
 
   @Test
-  void in_every_order_only_grants_before_the_first_word_of_the_leader_count() {
+  void in_every_order_only_current_grants_that_arrive_before_leader_contact_count() {
     long[] three = ofThreeMembers();
     long[] five = ofFiveMembers();
     QualityFigures.of("Stale pre-vote grants")
@@ -258,42 +258,42 @@ class StaleGrantEnumerationTest {
   private static long[] ofThreeMembers() {
     return sum(
         enumerate(
-            3, Flight.GRANT_C, Flight.GRANT_C, Flight.OLD_GRANT_C, Flight.HEARTBEAT, Flight.APPEND),
+            3, InFlight.GRANT_C, InFlight.GRANT_C, InFlight.OLD_GRANT_C, InFlight.HEARTBEAT, InFlight.APPEND),
         enumerate(
             3,
-            Flight.GRANT_C,
-            Flight.GRANT_C,
-            Flight.OLD_GRANT_C,
-            Flight.SNAPSHOT_PART,
-            Flight.HEARTBEAT));
+            InFlight.GRANT_C,
+            InFlight.GRANT_C,
+            InFlight.OLD_GRANT_C,
+            InFlight.SNAPSHOT_PART,
+            InFlight.HEARTBEAT));
   }
 
   private static long[] ofFiveMembers() {
     return sum(
         enumerate(
-            5, Flight.GRANT_C, Flight.GRANT_D, Flight.GRANT_E, Flight.HEARTBEAT, Flight.APPEND),
+            5, InFlight.GRANT_C, InFlight.GRANT_D, InFlight.GRANT_E, InFlight.HEARTBEAT, InFlight.APPEND),
         enumerate(
             5,
-            Flight.GRANT_C,
-            Flight.GRANT_C,
-            Flight.GRANT_D,
-            Flight.OLD_GRANT_D,
-            Flight.HEARTBEAT),
+            InFlight.GRANT_C,
+            InFlight.GRANT_C,
+            InFlight.GRANT_D,
+            InFlight.OLD_GRANT_D,
+            InFlight.HEARTBEAT),
         enumerate(
-            5, Flight.GRANT_C, Flight.GRANT_C, Flight.GRANT_D, Flight.OLD_GRANT_D, Flight.APPEND),
-        enumerate(
-            5,
-            Flight.GRANT_C,
-            Flight.GRANT_C,
-            Flight.GRANT_D,
-            Flight.OLD_GRANT_D,
-            Flight.SNAPSHOT_PART),
+            5, InFlight.GRANT_C, InFlight.GRANT_C, InFlight.GRANT_D, InFlight.OLD_GRANT_D, InFlight.APPEND),
         enumerate(
             5,
-            Flight.GRANT_C,
-            Flight.OLD_GRANT_C,
-            Flight.GRANT_D,
-            Flight.OLD_GRANT_D,
-            Flight.HEARTBEAT));
+            InFlight.GRANT_C,
+            InFlight.GRANT_C,
+            InFlight.GRANT_D,
+            InFlight.OLD_GRANT_D,
+            InFlight.SNAPSHOT_PART),
+        enumerate(
+            5,
+            InFlight.GRANT_C,
+            InFlight.OLD_GRANT_C,
+            InFlight.GRANT_D,
+            InFlight.OLD_GRANT_D,
+            InFlight.HEARTBEAT));
   }
 }

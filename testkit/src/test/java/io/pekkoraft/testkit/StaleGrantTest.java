@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A grant that was given before the leader was heard again must not turn Pre-Vote into a disruptive
- * election (thesis 9.6): a follower's lease expires, it asks, and before the last grant arrives the
- * leader speaks. {@link StaleGrantEnumerationTest} has all orders.
+ * A stale pre-vote grant must not start an election that disrupts a live leader (thesis 9.6).
+ *
+ * <p>A follower times out and asks for pre-votes. Before the deciding grant arrives, a message from the leader does. That message ends the pre-vote round, so the follower must ignore the remaining grants. {@link StaleGrantEnumerationTest} checks all delivery orders.
  */
 @ExtendWith(PictureExtension.class)
 class StaleGrantTest {
@@ -35,9 +35,9 @@ class StaleGrantTest {
   private long term;
   private HardState onDisk = HardState.INITIAL;
 
-  /** Steps 1 and 2 up to the grants: they, and what the leader has sent, are on their way. */
+  /** Holds the leader's messages until a follower asks for pre-votes, and holds the grants too. */
   @BeforeEach
-  void a_follower_whose_lease_has_expired_asks_and_three_would_grant() {
+  void a_follower_times_out_and_three_grants_are_in_flight() {
     cluster = Cluster.of(5);
     leader = cluster.awaitLeader();
     cluster.commit(leader);
@@ -69,7 +69,7 @@ class StaleGrantTest {
     return granting;
   }
 
-  private void grant(int voter) {
+  private void deliverGrant(int voter) {
     cluster.release(PreVoteReply.class, voters.get(voter), asker);
   }
 
@@ -80,25 +80,25 @@ class StaleGrantTest {
     assertThat(cluster.member(asker).disk().hardState()).isEqualTo(onDisk);
   }
 
-  private void staleGrantAfter(Runnable contact) {
-    grant(0);
+  private void staleGrantAfter(Runnable leaderContact) {
+    deliverGrant(0);
     assertThat(cluster.role(asker)).isEqualTo(PRE_CANDIDATE); // one short of the quorum
-    contact.run();
+    leaderContact.run();
     assertThat(cluster.role(asker)).isEqualTo(FOLLOWER);
-    grant(1);
-    grant(2);
+    deliverGrant(1);
+    deliverGrant(2);
     expectNoElection();
-    cluster.elapse(999); // not before the next real timeout
+    cluster.elapse(999); // just under the election timeout
     expectNoElection();
   }
 
   @Test
-  void a_heartbeat_of_the_leader_makes_the_grant_stale() {
+  void a_heartbeat_from_the_leader_makes_the_grant_stale() {
     staleGrantAfter(() -> cluster.release(Heartbeat.class, leader, asker));
   }
 
   @Test
-  void an_append_of_the_leader_makes_the_grant_stale() {
+  void an_append_from_the_leader_makes_the_grant_stale() {
     staleGrantAfter(() -> cluster.release(AppendEntries.class, leader, asker));
   }
 
@@ -116,10 +116,10 @@ class StaleGrantTest {
   }
 
   @Test
-  void when_the_leader_is_not_heard_the_last_grant_promotes() {
-    grant(0);
+  void without_leader_contact_a_majority_of_grants_starts_an_election() {
+    deliverGrant(0);
     assertThat(cluster.role(asker)).isEqualTo(PRE_CANDIDATE);
-    grant(1);
+    deliverGrant(1);
     assertThat(cluster.role(asker)).isEqualTo(CANDIDATE);
     cluster.awaitRole(asker, LEADER, 10);
     assertThat(cluster.term(asker)).isEqualTo(term + 1);

@@ -3,8 +3,7 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.testkit.fault.StepKind;
 
 /**
- * One thing that happens in a random run. What exactly depends on {@code seed} alone and on how the
- * group is then, not on the steps before.
+ * One fault or client action in a random run. Each step has its own seed, so removing earlier steps does not shift its random numbers. That allows a failing run to be shrunk.
  *
  * @param atMicros virtual microseconds since the start
  * @param seed at most 32 bits
@@ -20,14 +19,14 @@ record Step(long atMicros, StepKind kind, long seed) {
     return new Step(micros, kind, seed);
   }
 
-  /** As {@link #parse} reads it. */
+  /** Returns the format that {@link #parse} reads. */
   @Override
   public String toString() {
     return atMicros + ":" + kind + ":" + Long.toHexString(seed);
   }
 
   /**
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is not a step
    */
   static Step parse(String text) {
     String[] parts = text.split(":", -1);

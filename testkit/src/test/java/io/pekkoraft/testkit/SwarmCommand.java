@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit;
 
-/** The commands that run a random run again. */
+/** Builds the Maven commands that replay a random run. */
 final class SwarmCommand {
   private static final String TEST = "mvn -o -pl testkit -am test -Dtest=FaultSwarmTest#replay ";
 
@@ -10,7 +10,7 @@ final class SwarmCommand {
     return TEST + "-Draft.seed=" + seed;
   }
 
-  /** Of a plan that is no longer what its seed stands for. */
+  /** Returns the command for a modified plan, which its seed alone cannot reproduce. */
   static String replay(Plan plan) {
     return TEST.replace("#replay", "#replay_plan") + "-Draft.plan=" + plan;
   }

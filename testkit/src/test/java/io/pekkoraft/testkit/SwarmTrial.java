@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One random run under faults, as a trial for mutants. Loaded by name, see {@code Trial}. */
 public final class SwarmTrial implements LongFunction<@Nullable String> {
-  /** Some hundred times what an honest run needs: a mutant that does not come to an end. */
+  /** Stops a mutant that never terminates. A correct run needs far fewer events. */
   private static final long MAX_EVENTS = 2_000_000;
 
   @Override

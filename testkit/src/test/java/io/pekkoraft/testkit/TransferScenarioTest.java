@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Leadership transfers: graceful ones, late ones, and ones that fail (thesis 3.10). */
+/** Tests the speed of leadership transfers, and transfers under load (thesis 3.10). */
 @ExtendWith(PictureExtension.class)
 @Tag("slow")
 class TransferScenarioTest {
@@ -29,7 +29,7 @@ class TransferScenarioTest {
   private void started(int size) {
     cluster = Cluster.of(size);
     leader = cluster.awaitLeader();
-    cluster.elapse(1_000); // voters are old enough to remember whom they heard
+    cluster.elapse(1_000); // members refuse to vote just after their start
     cluster.commit(leader);
     cluster.awaitConverged();
     target = cluster.others(leader).get(0);

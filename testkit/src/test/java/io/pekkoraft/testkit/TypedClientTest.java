@@ -13,7 +13,7 @@ import java.io.OutputStream;
 import java.util.NoSuchElementException;
 import org.junit.jupiter.api.Test;
 
-/** A client that speaks an application's own types. */
+/** Tests a client that uses the application's own command and reply types. */
 class TypedClientTest {
   private static final Codec<String> TEXT = Codec.text();
   private static final Codec<Integer> NUMBER =
@@ -46,7 +46,7 @@ class TypedClientTest {
   }
 
   @Test
-  void a_typed_state_machine_is_asked_by_its_codecs() {
+  void commands_and_replies_are_converted_by_the_codecs() {
     Cluster cluster = RaftTestKit.of(Words::new).start();
     String leader = cluster.awaitLeader();
     TypedClient<Integer, String> client = cluster.client(CODECS);

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two full members, and {@code c}, which keeps no commands. */
+/** Tests a group of two full members and the witness {@code c}, which stores no commands. */
 class WitnessGroupTest {
-  /** The log is cut soon. */
+  /** Settings under which the log is compacted early. */
   private static final NodeSettings SMALL_LOG =
       new NodeSettings(
           Duration.ofMillis(100),
@@ -45,7 +45,7 @@ class WitnessGroupTest {
     cluster.awaitConverged();
   }
 
-  /** The witness is the nearer one: it could have everything before the other full member. */
+  /** The witness is faster than the full follower, so it could get ahead of that follower. */
   @Test
   void the_group_goes_on_when_the_leader_dies_under_load() {
     String leader = cluster.awaitLeader();
@@ -67,7 +67,7 @@ class WitnessGroupTest {
     cluster.crash(follower);
     cluster.commit(leader);
 
-    cluster.crash(leader); // only the witness knows now that there is more
+    cluster.crash(leader); // now only the witness knows of the newer entry
     cluster.start(follower);
     cluster.elapse(30_000);
     assertThat(cluster.member(follower).isLeader()).isFalse();
@@ -108,7 +108,7 @@ class WitnessGroupTest {
   }
 
   @Test
-  void it_joins_by_a_snapshot_without_a_state_and_cuts_its_log() {
+  void a_witness_joins_through_a_snapshot_without_state_and_compacts_its_log() {
     Cluster two = Cluster.of(2, SMALL_LOG, 1);
     String leader = two.awaitLeader();
     fill(two, leader);
@@ -126,7 +126,7 @@ class WitnessGroupTest {
     two.commit(two.awaitLeaderAmong(List.of(other(leader))));
   }
 
-  /** Until the log has been cut. */
+  /** Commits commands until the leader takes another snapshot. */
   private static void fill(Cluster cluster, String leader) {
     long before = cluster.member(leader).state().snapshotIndex();
     while (cluster.member(leader).state().snapshotIndex() == before) {
@@ -135,7 +135,7 @@ class WitnessGroupTest {
   }
 
   @Test
-  void leadership_is_not_handed_to_it() {
+  void leadership_is_not_transferred_to_a_witness() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     TransferOperation transfer =
@@ -151,20 +151,20 @@ class WitnessGroupTest {
   }
 
   @Test
-  void it_becomes_a_full_member_only_with_an_empty_data_directory() {
+  void a_witness_becomes_a_full_member_only_with_an_empty_data_directory() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     Configuration present = cluster.configuration();
     Member witness = cluster.member("c").member();
     Member full = new Member(witness.id(), witness.incarnation(), witness.address());
-    refuses(leader, present.withVoter(full), "c is a witness, which has no commands: remove it");
-    refuses(
+    assertRefused(leader, present.withVoter(full), "c is a witness, which has no commands: remove it");
+    assertRefused(
         leader,
         present.without(cluster.member(other(leader)).id()),
         "1 is a witness: there must be fewer");
   }
 
-  private void refuses(String leader, Configuration wanted, String why) {
+  private void assertRefused(String leader, Configuration wanted, String why) {
     MembersOperation change =
         cluster
             .simulator()

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members under faults complain a lot, and rightly so: not in the log of a build. {@code
+ * Turns logging off, because members log many expected warnings under faults. {@code
  * -Draft.fullstack.log=true} shows the log of pekko-raft and of Pekko.
  */
 public final class QuietLog implements BeforeAllCallback, AfterAllCallback {

@@ -42,7 +42,7 @@ public final class Browser implements AutoCloseable {
   private String target = "";
   private String session = "";
 
-  /** The program, if there is one on the path. */
+  /** Returns the browser's executable, if there is one on the PATH. */
   public static Optional<Path> program() {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", 0))
         .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)))
@@ -166,7 +166,7 @@ public final class Browser implements AutoCloseable {
   /** Returns the value of a JavaScript expression, or of the promise that it gives, as text. */
   public String evaluate(String expression) {
     String escaped = expression.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-    // Percent-encoded, so that the answer has no escapes of JSON.
+    // Percent-encoded, so that the answer contains no JSON escapes.
     String answer =
         command(
             "Runtime.evaluate",
@@ -186,7 +186,7 @@ public final class Browser implements AutoCloseable {
     evaluate("new Promise(ok => requestAnimationFrame(() => requestAnimationFrame(() => ok(''))))");
   }
 
-  /** What the page, or the browser about it, complained of. */
+  /** Returns the page's exceptions and console messages, and the browser's log entries. */
   public List<String> complaints() {
     return List.copyOf(complaints);
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a test has measured, so that it is printed and stands in the quality report:
+ * Prints a test's measurements and saves them for the quality report:
  *
  * <pre>{@code
  * QualityFigures.of("Mutants")
@@ -18,11 +18,7 @@ import java.util.Locale;
  *     .write();
  * }</pre>
  *
- * <p>This writes {@code target/quality/COLUMN/mutants.txt} below the module, and prints the same:
- * in the first line the name of the part, then lines of the shape {@code measure = value}. A module
- * that does not see this class writes such a file itself. One test class, one part; of two files of
- * one name the newer counts. COLUMN is the system property {@code raft.quality.column}: {@code
- * verify} unless a profile sets {@code soak}.
+ * <p>This writes {@code target/quality/COLUMN/mutants.txt} in the module. The first line is the heading, and the others have the form {@code measure = value}. A module without access to this class writes such a file itself. Each test class should use its own heading: if two files have the same name, the report uses the newer one. COLUMN is the system property {@code raft.quality.column}, which is {@code verify} unless a profile sets {@code soak}.
  *
  * <p>{@code bin/quality-report} prints the figures of all modules.
  */
@@ -43,7 +39,7 @@ public final class QualityFigures {
 
   /**
    * @param measure what was measured, its unit included; without an equals sign
-   * @throws IllegalArgumentException if the line could not be read again
+   * @throws IllegalArgumentException if the resulting line could not be parsed
    */
   public QualityFigures add(String measure, String value) {
     if ((measure + value).indexOf('\n') >= 0 || measure.indexOf('=') >= 0) {
@@ -57,7 +53,7 @@ public final class QualityFigures {
     return add(measure, String.format(Locale.ROOT, "%,d", value));
   }
 
-  /** With two places behind the point. */
+  /** Adds a value with two decimal places. */
   public QualityFigures add(String measure, double value) {
     return add(measure, String.format(Locale.ROOT, "%,.2f", value));
   }

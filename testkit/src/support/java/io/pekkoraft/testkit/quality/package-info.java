@@ -1,5 +1,5 @@
 /**
- * The figures that tests show, on their way to {@code bin/quality-report}. Start with {@link
+ * Collects the measurements of tests for {@code bin/quality-report}. Start with {@link
  * io.pekkoraft.testkit.quality.QualityFigures}.
  */
 @NullMarked

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** An application's state machine in a network that is not kind. */
+/** Shows how to test an application's state machine under network and disk faults. */
 class BankTest {
 
   @RaftTest(stateMachine = ByteBank.class, seeds = 20)
@@ -76,7 +76,7 @@ class BankTest {
   }
 
   @Test
-  void two_of_three_go_on_without_the_disk_of_the_third() {
+  void two_members_keep_committing_when_the_third_has_a_damaged_disk() {
     Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.call(cluster.awaitLeader(), "deposit ann 5".getBytes(UTF_8));
     cluster.awaitConverged();

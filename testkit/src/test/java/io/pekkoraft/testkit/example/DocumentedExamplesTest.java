@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README and the pages below docs show what is compiled. {@code -Draft.docs=write} puts the
+ * Checks that the examples in the documentation match their sources. {@code -Draft.docs=write} puts the
  * examples into the pages.
  */
 class DocumentedExamplesTest {
   private static final Pattern SHOWN =
       Pattern.compile("<!-- (\\S+)#(\\S+) -->\n```java\n(.*?)```\n", Pattern.DOTALL);
 
-  /** A comment that names a file and no region stands before the whole file. */
+  /** A marker without a region name means that the code block shows the whole file. */
   private static final Pattern WHOLE_FILE =
       Pattern.compile("(<!-- ([^\\s#]+) -->\n```\\w+\n).*?(```\n)", Pattern.DOTALL);
 
@@ -38,7 +38,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void every_page_shows_the_very_text_of_its_examples() throws IOException {
+  void every_example_matches_its_source() throws IOException {
     List<String> shown = new ArrayList<>();
     try (Stream<Path> top = Files.list(root());
         Stream<Path> docs = Files.walk(root().resolve("docs"))) {
@@ -52,7 +52,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void the_scenarios_play_as_their_page_says_and_all_steps_are_read(@TempDir Path directory)
+  void the_documented_scenarios_pass_and_all_documented_steps_parse(@TempDir Path directory)
       throws IOException {
     String[] parts = Files.readString(root().resolve("docs/scenarios.md")).split("```\n", -1);
     ScenarioRunner.check(Files.writeString(directory.resolve("example.scenario"), parts[1]));
@@ -77,7 +77,7 @@ class DocumentedExamplesTest {
     }
   }
 
-  /** The examples of a page, which has been compared with their sources. */
+  /** Compares a page's examples with their sources, and returns their names. */
   private static List<String> shownBy(Path file) throws IOException {
     String page = Files.readString(file);
     List<String> shown = new ArrayList<>();
@@ -116,7 +116,7 @@ class DocumentedExamplesTest {
     }
   }
 
-  /** What stands between the marks, without the indentation that is common to all of it. */
+  /** Returns the text between the markers, without its common indentation. */
   private static String snippet(Path source, String name) {
     Matcher marked =
         Pattern.compile("// docs: begin " + name + "\n(.*?)\\s*// docs: end\n", Pattern.DOTALL)

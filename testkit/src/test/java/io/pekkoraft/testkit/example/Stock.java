@@ -17,19 +17,18 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many there are of each article, in an H2 MVStore. A command is a line such as {@code bolt
- * 12}: so many more, or fewer. Use an article as a query to be told its number.
+ * Keeps the quantity of each article in an H2 MVStore. A command such as {@code bolt 12} adds to the quantity, or subtracts if the number is negative. A query names an article, and returns its quantity.
  */
 final class Stock implements StateMachine, DurableState, AutoCloseable {
   private static final String PLACE = "place";
-  private static final int PIECE = 10_000;
+  private static final int BATCH_SIZE = 10_000;
 
   private final MVStore store;
   private final MVMap<String, Long> articles;
   private final MVMap<String, byte[]> places;
 
   /**
-   * Nothing may be written but by {@link #commit}: neither from time to time nor when it is much.
+   * Disables H2's automatic commits, by time and by size. Applied commands must reach the disk only through {@link #commit}.
    */
   Stock(Path file) {
     store =
@@ -40,7 +39,7 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
             .open();
     articles = store.openMap("articles");
     places = store.openMap("places");
-    store.commit(); // else a rollback would take the maps back too
+    store.commit(); // otherwise a rollback would also remove the maps
   }
 
   @Override
@@ -68,12 +67,12 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
     store.rollback();
     byte[] place = places.get(PLACE);
     if (place == null) {
-      articles.clear(); // of a snapshot that was not read to its end
+      articles.clear(); // left over from an interrupted restore
     }
     return place;
   }
 
-  /** Called just after a commit: the version that this has made is written while others follow. */
+  /** Captures the version just committed, so it can be written while more commands are applied. */
   @Override
   public CapturedState capture() {
     MVStore.TxCounter usage = store.registerVersionUsage();
@@ -105,7 +104,7 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
     }
   }
 
-  /** In pieces, for it may be large; as long as there is no place, none of them counts. */
+  /** Commits in batches, because the snapshot may be large. {@link #rollback} discards the batches unless {@link #commit} has followed them. */
   @Override
   public void restore(InputStream in) throws IOException {
     places.clear();
@@ -114,13 +113,13 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
     DataInputStream data = new DataInputStream(in);
     for (int left = data.readInt(); left > 0; left--) {
       articles.put(data.readUTF(), data.readLong());
-      if (left % PIECE == 0) {
+      if (left % BATCH_SIZE == 0) {
         store.commit();
       }
     }
   }
 
-  /** Without what was applied since the last commit: that will be applied again. */
+  /** Discards uncommitted changes. Their commands are applied again after a restart. */
   @Override
   public void close() {
     store.closeImmediately();

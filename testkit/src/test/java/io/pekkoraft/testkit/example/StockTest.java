@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A state machine on disk, under crashes, and with a database that is lost. */
+/** Tests an on-disk state machine under crashes and after the loss of its database. */
 @Tag("slow")
 class StockTest {
   @TempDir Path directory;
@@ -40,7 +40,7 @@ class StockTest {
   }
 
   @Test
-  void it_survives_whatever_goes_wrong() {
+  void the_state_survives_random_faults() {
     Cluster cluster = start();
     cluster.faults(Duration.ofSeconds(30));
     cluster.checkRecovery();

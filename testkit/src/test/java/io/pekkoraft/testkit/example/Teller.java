@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-/** An application's actor: takes deposits, and says honestly what became of each. */
+/** An actor that proposes deposits, and replies whether each is done, not done or uncertain. */
 final class Teller extends AbstractBehavior<Teller.Command> {
   sealed interface Command {}
 

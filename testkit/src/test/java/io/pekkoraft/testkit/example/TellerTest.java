@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
-/** An application's actor, in Pekko's own test kit, on a group that is simulated. */
+/** Tests an application's actor with Pekko's test kit against a simulated group. */
 @Tag("slow")
 class TellerTest {
   private static final ActorTestKit ACTORS = ActorTestKit.create();

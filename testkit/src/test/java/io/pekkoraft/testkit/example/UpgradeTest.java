@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A rolling upgrade changes what a state machine does, at one position on all members. */
+/** In a rolling upgrade, all members switch to the new behaviour at the same log index. */
 class UpgradeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** As it was before there was a second version. */
+  /** The state machine before the upgrade, which supports only version 1. */
   private static final class OldVisitors extends Visitors {
     @Override
     public int newestVersion() {
@@ -84,7 +84,7 @@ class UpgradeTest {
     }
   }
 
-  private static void isToldToUpgrade(Cluster cluster, String member) {
+  private static void assertNeedsUpgrade(Cluster cluster, String member) {
     cluster.await(member + " has stopped", TIMEOUT, () -> cluster.status(member).stopped() != null);
     StoppedApplying stopped = Objects.requireNonNull(cluster.status(member).stopped());
     assertThat(stopped.cause())
@@ -97,9 +97,9 @@ class UpgradeTest {
   @Test
   void a_member_that_gets_the_old_state_machine_back_stops_and_the_others_go_on() {
     Cluster cluster = upgraded(KIT);
-    String leader = cluster.awaitLeader(); // that has to hand over if it leads again
+    String leader = cluster.awaitLeader(); // must hand over if it is elected again
     cluster.restart(leader, OldVisitors::new);
-    isToldToUpgrade(cluster, leader);
+    assertNeedsUpgrade(cluster, leader);
     cluster.elapse(Duration.ofSeconds(10));
     assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
     visit(cluster, "bob");
@@ -128,7 +128,7 @@ class UpgradeTest {
                             + newcomer
                             + " with a newer one"));
     assertThat(cluster.configuration().voters()).hasSize(3);
-    isToldToUpgrade(cluster, newcomer);
+    assertNeedsUpgrade(cluster, newcomer);
     visit(cluster, "bob");
     cluster.restart(newcomer, Visitors::new);
     cluster.awaitChanged(cluster.changeMembers(cluster.awaitLeader(), "a", "b", "c", newcomer));

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Counts visitors; its second version counts each once. */
+/** Counts visits. Version 2 ignores consecutive visits by the same visitor. */
 class Visitors implements StateMachine {
   private int version = 1;
   private String last = "";
@@ -39,7 +39,7 @@ class Visitors implements StateMachine {
   public void writeSnapshot(OutputStream out) throws IOException {
     DataOutputStream data = new DataOutputStream(out);
     data.writeLong(count);
-    if (version > 1) { // a member with the older code may have to read it until then
+    if (version > 1) { // under version 1, the old code must be able to read the snapshot
       data.writeUTF(last);
     }
   }

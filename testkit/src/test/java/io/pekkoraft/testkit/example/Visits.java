@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who came, and when. The mistake: each member asks its own clock. */
+/** Records visitors with timestamps. Deliberately faulty: each member reads its own clock. */
 final class Visits implements StateMachine {
   private final List<String> visits = new ArrayList<>();
 

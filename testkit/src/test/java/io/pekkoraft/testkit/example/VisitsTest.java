@@ -12,7 +12,7 @@ import io.pekkoraft.testkit.RaftTestKit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A state machine that reads a clock is found, alone and in a cluster. */
+/** Both the determinism check and a simulated group detect a state machine that reads a clock. */
 class VisitsTest {
 
   @Test

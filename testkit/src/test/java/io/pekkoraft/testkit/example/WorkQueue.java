@@ -14,15 +14,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tasks for workers. Commands are lines of text: {@code add mail}; {@code take}, answered with a
- * task; {@code done mail}. A task that is not done within a minute is given to another worker, and
- * so is that of a worker whose session ends.
+ * A queue of tasks for workers. The commands are {@code add TASK}, {@code take}, which returns a task, and {@code done TASK}. A taken task returns to the queue if it is not done within a minute, or if the worker's session ends.
  */
 final class WorkQueue implements StateMachine {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final long NOBODY = 0;
 
-  /** Each with the session of the worker that has it. */
+  /** Maps each task to the session of the worker that has taken it. */
   private final Map<String, Long> tasks = new TreeMap<>();
 
   @Override
@@ -64,7 +62,7 @@ final class WorkQueue implements StateMachine {
     return text.getBytes(UTF_8);
   }
 
-  /** Never called, for the other one is. */
+  /** Never called, because the overload with a context is overridden. */
   @Override
   public byte[] apply(long index, byte[] command) {
     throw new UnsupportedOperationException();

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Timers, sessions and commands that act once, on virtual time. */
+/** Shows how to test timers, sessions and idempotency keys in virtual time. */
 class WorkQueueTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -40,17 +40,17 @@ class WorkQueueTest {
     assertThat(ask(cluster, slow, "take")).isEqualTo("mail");
     assertThat(ask(cluster, quick, "take")).isEmpty();
 
-    cluster.elapse(Duration.ofSeconds(61)); // virtual time: this takes no second
+    cluster.elapse(Duration.ofSeconds(61)); // virtual time, so the test does not wait
     assertThat(ask(cluster, quick, "take")).isEqualTo("mail");
 
-    quick.close(); // the end of its process would do too, five minutes later
+    quick.close(); // after a crash, the session would expire in five minutes
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(ask(cluster, slow, "take")).isEqualTo("mail");
     assertThat(ask(cluster, slow, "done mail")).isEqualTo("thanks");
   }
 
   @RaftTest(stateMachine = WorkQueue.class)
-  void a_timer_that_one_leader_began_is_due_under_the_next(Cluster cluster) {
+  void a_timer_still_fires_after_a_change_of_leader(Cluster cluster) {
     String old = cluster.awaitLeader();
     String other = cluster.others(old).get(0);
     RaftSession worker = cluster.group(other).session(Duration.ofMinutes(5));
@@ -59,10 +59,10 @@ class WorkQueueTest {
     assertThat(worker.id()).isPositive();
     cluster.elapse(Duration.ofSeconds(30));
     cluster.crash(old);
-    assertThat(ask(cluster, worker, "take")).isEmpty(); // asked again until there is a leader
+    assertThat(ask(cluster, worker, "take")).isEmpty(); // retried until there is a leader
     cluster.elapse(Duration.ofSeconds(25));
     assertThat(ask(cluster, worker, "take")).isEmpty();
-    cluster.elapse(Duration.ofSeconds(15)); // what the old leader had not said is lost
+    cluster.elapse(Duration.ofSeconds(15)); // the change of leader delays the timer
     assertThat(ask(cluster, worker, "take")).isEqualTo("mail");
   }
 
@@ -90,7 +90,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void it_is_deterministic_its_timers_included() {
+  void the_queue_and_its_timers_are_deterministic() {
     List<String> commands = List.of("add a", "take", "add b", "take", "take", "done a", "add c");
     Determinism.check(
         WorkQueue::new,

@@ -1,4 +1,4 @@
-/** The worked examples of docs/testkit.md, which shows this very text. */
+/** Example state machines, and tests that show how to use the test kit with them. */
 @NullMarked
 package io.pekkoraft.testkit.example;
 

@@ -23,7 +23,7 @@ class ApplicationClusterTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   @Test
-  void what_another_thread_tells_an_actor_is_no_part_of_a_run() throws InterruptedException {
+  void a_message_from_a_thread_outside_the_simulation_fails_the_run() throws InterruptedException {
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster cluster =
         ApplicationTestKit.of(
@@ -43,7 +43,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void processes_start_crash_and_pause_with_their_clocks_and_names() {
+  void processes_can_be_crashed_started_and_terminated_by_name() {
     List<String> starts = new ArrayList<>();
     ApplicationCluster cluster =
         ApplicationTestKit.of(system -> starts.add(system.address().toString())).start();
@@ -62,7 +62,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void in_the_calm_what_was_held_arrives_and_all_processes_run() {
+  void calm_delivers_held_messages_and_starts_all_processes() {
     List<String> heard = new ArrayList<>();
     ApplicationCluster cluster =
         ApplicationTestKit.of(
@@ -112,18 +112,18 @@ class ApplicationClusterTest {
             .config("a", "colour = red, size = 2")
             .config("a", "size = 3")
             .start();
-    assertThat(said(cluster, "a")).isEqualTo("red 3 sour");
-    assertThat(said(cluster, "b")).isEqualTo("grey 1 sour");
+    assertThat(settingsOf(cluster, "a")).isEqualTo("red 3 sour");
+    assertThat(settingsOf(cluster, "b")).isEqualTo("grey 1 sour");
     cluster.configure("b", "colour = blue");
-    assertThat(said(cluster, "b")).isEqualTo("grey 1 sour");
+    assertThat(settingsOf(cluster, "b")).isEqualTo("grey 1 sour");
     cluster.crash("b");
     cluster.start("b");
-    assertThat(said(cluster, "b")).isEqualTo("blue 1 sour");
+    assertThat(settingsOf(cluster, "b")).isEqualTo("blue 1 sour");
     assertThatThrownBy(() -> ApplicationTestKit.of(system -> {}).config("x", "size = 1").start())
         .hasMessageContaining("x");
   }
 
-  private static String said(ApplicationCluster cluster, String name) {
+  private static String settingsOf(ApplicationCluster cluster, String name) {
     return cluster.on(
         name,
         system -> {
@@ -138,7 +138,7 @@ class ApplicationClusterTest {
 
   private record Question(ActorRef<String> replyTo) {}
 
-  /** Asks an actor that answers in a second; says when it was answered. */
+  /** Asks an actor that replies after a second. Returns the reply time plus the run's trace hash. */
   private static long answeredAfterNanos() {
     List<ActorRef<Question>> actors = new ArrayList<>();
     ApplicationCluster cluster =
@@ -176,7 +176,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void what_must_always_be_so_stops_time_where_it_is_not() {
+  void a_custom_invariant_stops_the_run_at_the_moment_it_is_violated() {
     ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).processes(1).start();
     boolean[] wrong = new boolean[1];
     cluster.always("all is well", () -> !wrong[0]);

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Breaks connections between two processes, and lets others fall silent, in one direction or both,
- * as they do when a firewall or a router forgets them. The processes have to find others.
+ * Breaks connections between processes, or silently drops their traffic in one or both directions, as a firewall does after losing its state. The processes must reconnect.
  */
 final class BrokenConnections {
   private final FullStackFaults faults;

@@ -9,14 +9,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What no honest member leaves on its disk is put there, and named. */
+/** Each test forges invalid disk contents, and expects the matching invariant to be reported. */
 class DiskChecksTest {
   private static final byte[] STATE = new byte[2 * Long.BYTES];
 
   private final ForgedGroup group = new ForgedGroup();
 
   @Test
-  void an_honest_disk_breaks_nothing() {
+  void valid_disk_contents_violate_no_invariant() {
     for (String name : List.of("a", "b", "c")) {
       group.stores(name, batch(1, 0, LOG));
     }
@@ -28,14 +28,14 @@ class DiskChecksTest {
   }
 
   @Test
-  void two_entries_of_one_index_and_term() {
+  void different_entries_with_the_same_index_and_term_are_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, log(9, 1, 1)));
     group.expect("I3 log matching");
   }
 
   @Test
-  void a_leader_that_commits_what_it_has_not() {
+  void a_leader_that_commits_a_conflicting_entry_is_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG));
     group.stores("c", batch(2, 0, log(0, 2, 2)));
@@ -44,7 +44,7 @@ class DiskChecksTest {
   }
 
   @Test
-  void a_disk_that_loses_what_is_committed() {
+  void truncation_of_committed_entries_is_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG));
     group.checks.committed(group.machine("a"), 4);
@@ -53,26 +53,26 @@ class DiskChecksTest {
   }
 
   @Test
-  void a_truncation_that_makes_room_for_nothing() {
+  void truncation_without_new_entries_is_detected() {
     group.stores("a", batch(1, 0, LOG), batch(1, 3, List.of()));
     group.expect("I15 only a conflict of terms truncates");
   }
 
   @Test
-  void a_truncation_of_what_is_the_same() {
+  void truncation_of_matching_entries_is_detected() {
     group.stores("a", batch(1, 0, LOG), batch(1, 3, LOG.subList(2, 4)));
     group.expect("I15 only a conflict of terms truncates");
   }
 
   @Test
-  void a_vote_that_becomes_another_in_its_term() {
+  void a_vote_that_changes_within_a_term_is_detected() {
     group.stores("a", ForgedGroup.vote(2, "a"));
     group.stores("a", ForgedGroup.vote(2, "b"));
     group.expect("I10 one vote a term");
   }
 
   @Test
-  void a_commit_that_only_one_has() {
+  void a_commit_without_a_majority_is_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG.subList(0, 3)));
     group.checks.committed(group.machine("a"), 4);
@@ -80,13 +80,13 @@ class DiskChecksTest {
   }
 
   @Test
-  void a_hole() {
+  void a_gap_in_the_log_is_detected() {
     group.stores("a", batch(1, 0, LOG.subList(0, 2)), batch(1, 0, LOG.subList(3, 4)));
     group.expect("I27 the log on a disk has no hole");
   }
 
   @Test
-  void a_term_that_goes_with_the_batch_that_holds_it() {
+  void a_term_lost_in_compaction_is_detected() {
     group.files.put("file", STATE);
     group.stores("a", batch(1, 0, LOG));
     group.stores("a", group.read(snapshot(4)));
@@ -94,13 +94,13 @@ class DiskChecksTest {
   }
 
   @Test
-  void a_snapshot_without_its_file() {
+  void a_missing_snapshot_file_is_detected() {
     group.stores("a", group.read(snapshot(4), batch(1, 0, List.of())));
     group.expect("a snapshot's file is there");
   }
 
   @Test
-  void a_file_that_goes_too_early() {
+  void deletion_of_the_current_snapshot_file_is_detected() {
     group.files.put("file", STATE);
     group.stores("a", group.read(snapshot(4), batch(1, 0, List.of())));
     group.checks.deletes(group.machine("a"), "file");
@@ -108,7 +108,7 @@ class DiskChecksTest {
   }
 
   @Test
-  void a_snapshot_of_another_index_than_it_says() {
+  void a_snapshot_with_the_state_of_another_index_is_detected() {
     group.files.put("file", new byte[] {0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 0});
     group.stores("a", group.read(snapshot(4), batch(1, 0, List.of())));
     group.expect("I27 a snapshot holds the state of its index");

@@ -14,11 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** No check of the whole stack is there that was never seen to fail: by a test, or by a mutant. */
+/** Every full-stack invariant needs a test or a mutant that violates it. */
 class EveryCheckTest {
   private static final Path MUTANTS = Path.of("src/test/resources/mutants");
 
-  /** What the random run itself insists on, L1 to L5 and L7, is not among these. */
+  /** The classes with the checks. The random run's own checks, L1 to L5 and L7, are excluded. */
   private static final List<String> CHECKS =
       List.of(
           "AcknowledgementSafety",
@@ -42,7 +42,7 @@ class EveryCheckTest {
           "\"((?:I\\d+|L\\d) [^\"]+|a snapshot's file is there|what arrives is[^\"]+"
               + "|bytes that nobody[^\"]+)\"");
 
-  /** The third tier requires that a mutant violates the invariant in this line. */
+  /** Matches the line of a mutant that names the invariant which the mutant must violate. */
   private static final Pattern VIOLATES = Pattern.compile("(?m)^violates: (.+)$");
 
   private static Set<String> found(Pattern pattern, String text) {

@@ -14,18 +14,15 @@ import org.apache.pekko.persistence.PersistentRepr;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The write-ahead journal, with a fault before it: it refuses what it is asked for as {@code fault}
- * says, from the {@code after}-th request on. Made by Pekko Persistence, from a configuration of
- * {@link #config}.
+ * A journal plugin that wraps the write-ahead log and injects a {@link Fault}. Write faults begin after a configured number of writes. Pekko Persistence creates the plugin from {@link #config}.
  */
 public final class FaultyJournal extends AbstractActor {
-  /** What goes wrong. */
   enum Fault {
     /** A write fails, as when the storage cannot be reached. */
     WRITE_FAILS,
     /** An event is rejected, as when it cannot be serialized. */
     EVENT_REJECTED,
-    /** What is there cannot be read. */
+    /** The stored events cannot be read. */
     REPLAY_FAILS
   }
 

@@ -13,15 +13,12 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * What befalls the files of members while they do not run: damage, and that all are gone. There is
- * no way back from what is lost so, thus only a minority is ever struck. A member that has lost
- * something takes no part any more, and says why; where nothing was hit that matters a member goes
- * on.
+ * Damages or deletes the files of stopped members. The loss is permanent, so only a minority is ever affected. A member that has lost data must fail and report why. After harmless damage, a member may continue.
  */
 final class FileFaults {
   private static final long RETRY_MILLIS = 300;
 
-  /** One of these is in the reason of a member that has found its files damaged, or gone. */
+  /** The status of a member with damaged or missing files must contain one of these texts. */
   private static final List<String> REASONS =
       List.of("NEEDS_REPAIR", "NEEDS_READMISSION", "DAMAGED", "damaged", "is missing");
 
@@ -32,10 +29,10 @@ final class FileFaults {
   private final Set<String> struck = new TreeSet<>();
   private final Set<String> wiped = new TreeSet<>();
 
-  /** After how many damages a member was seen to take part again, before the next one. */
+  /** How often a member was seen to work again between one damage and the next. */
   private int withoutLoss;
 
-  /** How many of those that were struck take part at the end. */
+  /** How many of the affected members are working at the end. */
   private int takingPart;
 
   FileFaults(
@@ -49,7 +46,7 @@ final class FileFaults {
     this.random = random;
   }
 
-  /** How often damage did not matter: its member took part again. */
+  /** Returns how often damage was harmless, so that the member worked again. */
   int withoutLoss() {
     return withoutLoss + takingPart;
   }
@@ -84,7 +81,7 @@ final class FileFaults {
     }
   }
 
-  /** Not before the damage: who has nothing left can take no damage. */
+  /** Waits until the planned damage has occurred, because a wiped disk has nothing to damage. */
   private void wipeSome() {
     List<String> there =
         cluster.names().stream().filter(name -> mayStrike(name) && !wiped.contains(name)).toList();
@@ -100,7 +97,7 @@ final class FileFaults {
     return names.get(random.nextInt(names.size()));
   }
 
-  /** What was flushed is looked at first: of the rest nothing was promised. */
+  /** Damages a member's files. Only flushed data can count as lost, so that is recorded first. */
   private boolean damage(String name) {
     Machine machine = cluster.machine(name);
     boolean founded = cluster.disks().look(machine).founded();
@@ -156,13 +153,12 @@ final class FileFaults {
     later(10, 3_000, () -> cluster.start(name));
   }
 
-  // --- in the calm at the end
+  // --- after the faults
 
   /**
-   * Who takes part.
+   * Returns the members that are still working.
    *
-   * @throws AssertionError if somebody takes part who has lost something, or does not say why he
-   *     does not
+   * @throws AssertionError if a member works despite lost data, or has failed without saying why
    */
   List<String> takingPart(StatusChecks statuses) {
     takingPart = 0;

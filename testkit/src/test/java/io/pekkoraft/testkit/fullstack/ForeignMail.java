@@ -16,10 +16,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts into the mailboxes of members what no member of their group has sent to them as they are:
- * messages that were sent a moment ago, with another header, as they were or of a much later term;
- * and bytes that are no message. The former are dropped by the member, which says so; the latter
- * never come so far.
+ * Sends members corrupted copies of recent messages. A copy with a foreign header, and sometimes a much higher term, must be dropped and reported by the member. Malformed bytes must be rejected by the serializer.
  */
 final class ForeignMail {
   private static final EnvelopeSerializer CODEC = new EnvelopeSerializer();
@@ -27,7 +24,7 @@ final class ForeignMail {
   private static final int REMEMBERED = 32;
   private static final int MOST_AT_ONCE = 6;
 
-  /** A mailbox is read at the instant at which something is put into it. */
+  /** A short wait is enough, because mailboxes are processed without delay in virtual time. */
   private static final long HANDLED_WITHIN_NANOS = 1_000_000;
 
   private final FullStackFaults faults;
@@ -75,46 +72,46 @@ final class ForeignMail {
     if (recent.isEmpty()) {
       return;
     }
-    Flight like = List.copyOf(recent).get(random.nextInt(recent.size()));
+    Flight original = List.copyOf(recent).get(random.nextInt(recent.size()));
     boolean both =
         plan.has(FullStackFault.FOREIGN_MESSAGE) && plan.has(FullStackFault.MALFORMED_MESSAGE);
     boolean foreign = both ? random.nextBoolean() : plan.has(FullStackFault.FOREIGN_MESSAGE);
-    if (foreign && like.message() instanceof Envelope sent) {
-      sendForeign(like, sent);
+    if (foreign && original.message() instanceof Envelope sent) {
+      sendForeign(original, sent);
     } else {
-      sendMalformed(like);
+      sendMalformed(original);
     }
   }
 
-  private void sendForeign(Flight like, Envelope sent) {
+  private void sendForeign(Flight original, Envelope sent) {
     ForeignHeader header = HEADERS.get(random.nextInt(HEADERS.size()));
     if (header == ForeignHeader.NON_MEMBER && !sent.message().isOfMembersOnly()) {
-      return; // what anybody may ask for is judged
+      return; // a non-member may send this kind of message
     }
     long boot = random.nextLong() | 1;
     Envelope changed = random.nextBoolean() ? header.of(sent, boot) : header.later(sent, boot);
-    world.fault(like.to().name(), "a foreign message, " + header);
-    arrives(like, CODEC.toBinary(changed), header);
+    world.fault(original.to().name(), "a foreign message, " + header);
+    arrives(original, CODEC.toBinary(changed), header);
   }
 
-  private void sendMalformed(Flight like) {
-    byte[] bytes = like.parcel().bytes().clone();
+  private void sendMalformed(Flight original) {
+    byte[] bytes = original.parcel().bytes().clone();
     byte[] changed =
         random.nextInt(4) == 0
             ? ForeignBytes.ofOtherVersion(bytes, random)
             : ForeignBytes.malformed(bytes, random);
-    world.fault(like.to().name(), "bytes that are no message");
-    arrives(like, changed, null);
+    world.fault(original.to().name(), "bytes that are no message");
+    arrives(original, changed, null);
   }
 
   /**
-   * @param like whose way it takes
-   * @param header what is foreign in it; null if it is no message
+   * @param original the message whose recipient and manifest are reused
+   * @param header the kind of foreign header, or null if the bytes are malformed
    */
-  private void arrives(Flight like, byte[] bytes, @Nullable ForeignHeader header) {
-    MachineBoot boot = like.to().boot();
-    Parcel way = like.parcel();
-    // Without a sender: the process is believed, and the member itself has to see what is foreign.
+  private void arrives(Flight original, byte[] bytes, @Nullable ForeignHeader header) {
+    MachineBoot boot = original.to().boot();
+    Parcel way = original.parcel();
+    // Omit the sender, so that only the member's own check of the header can reject the message.
     Parcel parcel = new Parcel(way.recipient(), null, way.serializerId(), way.manifest(), bytes);
     if (boot != null && !boot.isOver() && !boot.isPaused()) {
       boot.run(() -> read(boot, parcel, header));
@@ -162,7 +159,7 @@ final class ForeignMail {
     }
   }
 
-  /** Who does not take part, or is about to end, heeds no message. */
+  /** Returns whether the member handles messages. A failed, paused or stopping member does not. */
   private boolean takesPart(MachineBoot boot, ObservedMember member) {
     return member.boot() == boot
         && !boot.isOver()

@@ -34,8 +34,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three machines a, b and c without members: what is on their disks, and what they say, comes from
- * a test, and the checks of the whole stack look at it.
+ * Three machines, a, b and c, that run no members. Tests forge their disk contents and messages, to exercise the full-stack checks.
  */
 final class ForgedGroup {
   /** Four entries of term 1. */
@@ -60,7 +59,7 @@ final class ForgedGroup {
     return world.machine(name);
   }
 
-  /** The first problem that there was is this one. */
+  /** Asserts that this invariant was the first to be violated. */
   void expect(String invariant) {
     assertThatThrownBy(world::check)
         .isInstanceOfSatisfying(
@@ -72,8 +71,8 @@ final class ForgedGroup {
   // --- disks
 
   /**
-   * @param payload of each, so that logs with others are others
-   * @param terms of the entries, from index 1 on
+   * @param payload the command byte of every entry, which lets a test build differing logs
+   * @param terms the term of each entry, starting at index 1
    */
   static List<LogEntry> log(int payload, int... terms) {
     List<LogEntry> entries = new ArrayList<>();
@@ -91,7 +90,7 @@ final class ForgedGroup {
     return new LogBatch(new HardState(term, null), null, truncateFrom, entries);
   }
 
-  /** As a member that votes for {@code candidate} has it. */
+  /** Returns a batch that stores a vote for {@code candidate}. */
   static LogBatch vote(long term, String candidate) {
     return new LogBatch(new HardState(term, NodeId.of(candidate)), null, 0, List.of());
   }
@@ -112,11 +111,11 @@ final class ForgedGroup {
     }
   }
 
-  /** From now on this is on the disk, and is looked at. */
+  /** Replaces the contents of a disk, and runs the disk checks. */
   void stores(String name, DurableLog log) {
     disks.put(name, log);
     Machine machine = machine(name);
-    machine.losePower(); // now another look reads it again
+    machine.losePower(); // forces the checks to read the disk again
     checks.look(machine);
   }
 
@@ -126,7 +125,7 @@ final class ForgedGroup {
 
   // --- messages
 
-  /** A message leaves, of the first process of its sender. */
+  /** Reports a message as sent with boot id 1. */
   void says(String from, String to, PeerMessage message) {
     says(from, 1, to, message);
   }

@@ -19,13 +19,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a whole stack for clients of keys and values. Who asks a process that ends before
- * its answer does not know whether it was done; who asks one that goes on is answered in time (L5).
+ * Connects key-value clients to a full-stack group. A request is indeterminate if its process ends or is paused before replying. Any other request must be answered by its deadline (L5).
  */
 final class FullStackClients implements KeyValueClients.Group<String> {
-  private static final int MOST_BALLAST = 300;
+  private static final int MAX_PADDING = 300;
 
-  /** A clock may be slow, and deadlines are looked at now and then. */
+  /** Allows for slow clocks, and for deadlines being checked only periodically. */
   private static final double TOLERANCE = 1.1;
 
   private static final long TOLERANCE_NANOS = 100_000_000;
@@ -40,12 +39,12 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private final Map<String, Session> sessions = new HashMap<>();
   private long number;
 
-  /** Of one start of a process. */
+  /** A session, and the process that opened it. */
   private record Session(@Nullable MachineBoot boot, RaftSession session) {}
 
   /**
-   * @param reads draws what reads have to see that cost no entry; null if all go through the log
-   * @param bySession whether members ask for commands again that take effect once
+   * @param reads chooses the consistency of each read; null if reads go through the log
+   * @param bySession whether commands use sessions, which retry and deduplicate them
    */
   FullStackClients(
       FullStackCluster cluster,
@@ -85,7 +84,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
                 ? read(member, request, timeout, reads)
                 : propose(member, request, timeout))
             .toCompletableFuture();
-    Waiting waiting = new Waiting(cluster.machine(member), told);
+    PendingRequest waiting = new PendingRequest(cluster.machine(member), told);
     CompletableFuture<Void> unused =
         answer.thenAccept(outcome -> schedule(0, () -> waiting.hears(outcome)));
     schedule((long) (timeout.toNanos() * TOLERANCE) + TOLERANCE_NANOS, waiting::deadlineIsOver);
@@ -94,7 +93,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private CompletionStage<Outcome> propose(
       String member, KeyValueRequest request, Duration timeout) {
     byte[] command =
-        NumberedCommands.command(++number, random.nextInt(MOST_BALLAST), KeyValueBytes.of(request));
+        NumberedCommands.command(++number, random.nextInt(MAX_PADDING), KeyValueBytes.of(request));
     return bySession
         ? session(member).propose(command, timeout).thenApply(outcome -> heard(member, outcome))
         : cluster.group(member).propose(command, timeout);
@@ -112,7 +111,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
 
   private Outcome heard(String member, Outcome outcome) {
     if (outcome instanceof Outcome.Rejected) {
-      sessions.remove(member); // it is over
+      sessions.remove(member); // the session has ended
     }
     return outcome;
   }
@@ -131,15 +130,14 @@ final class FullStackClients implements KeyValueClients.Group<String> {
                     : ((ReadOutcome.Refused) outcome).why());
   }
 
-  /** A client that has asked a process. */
-  private final class Waiting {
+  private final class PendingRequest {
     private final Machine machine;
     private final @Nullable MachineBoot boot;
     private final Told told;
     private final long askedNanos = world.nowNanos();
     private boolean answered;
 
-    Waiting(Machine machine, Told told) {
+    PendingRequest(Machine machine, Told told) {
       this.machine = machine;
       this.boot = machine.boot();
       this.told = told;

@@ -24,7 +24,7 @@ class FullStackClusterTest {
   }
 
   @Test
-  void what_was_acknowledged_survives_the_loss_of_power_of_all_members() {
+  void acknowledged_commands_survive_a_power_loss_on_all_members() {
     FullStackCluster cluster = FullStackCluster.of(3, 2, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     cluster.world().losePower();
@@ -34,7 +34,7 @@ class FullStackClusterTest {
   }
 
   @Test
-  void another_member_leads_when_the_power_of_the_leader_goes() {
+  void another_member_is_elected_when_the_leader_loses_power() {
     FullStackCluster cluster = FullStackCluster.of(3, 3, RegisterMachine::new);
     String first = cluster.awaitLeader();
     cluster.machine(first).losePower();
@@ -47,7 +47,7 @@ class FullStackClusterTest {
   }
 
   @Test
-  void an_actor_system_terminates_in_order() {
+  void an_actor_system_terminates_gracefully() {
     FullStackCluster cluster = FullStackCluster.of(3, 4, RegisterMachine::new);
     String leader = cluster.awaitLeader();
     cluster.machine(leader).terminate();

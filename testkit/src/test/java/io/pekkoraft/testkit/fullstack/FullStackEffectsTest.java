@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a state machine wants done outside is done by the leader, until it has worked. */
+/** The leader runs the state machine's effects, and retries each until it succeeds. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullStackEffectsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** What all members have sent. */
+  /** The mails sent by all members. */
   private final List<String> sent = new ArrayList<>();
 
-  /** What the next ones answer; when there is none left, it works. */
+  /** The results of the next attempts. When the list is empty, attempts succeed. */
   private final List<CompletableFuture<Void>> answers = new ArrayList<>();
 
   /** Sends a mail for each command. */
@@ -55,7 +55,7 @@ class FullStackEffectsTest {
     public void restore(InputStream in) {}
   }
 
-  /** Returns the mail as it is sent, with its id. The origin is that of epoch 1 and term 1. */
+  /** Commits a mail, and returns its expected id and text. The id's prefix encodes epoch 1 and term 1. */
   private static String commit(FullStackCluster cluster, String mail) {
     long index = cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index();
     return "9e3779b97f4a7c16-" + index + "-0 " + mail;
@@ -76,7 +76,7 @@ class FullStackEffectsTest {
   }
 
   @Test
-  void one_that_fails_is_tried_again() {
+  void a_failed_effect_is_retried() {
     FullStackCluster cluster = FullStackCluster.of(3, 72, Mailer::new);
     cluster.awaitLeader();
     answers.add(CompletableFuture.failedFuture(new IllegalStateException("no mail today")));
@@ -87,10 +87,10 @@ class FullStackEffectsTest {
   }
 
   @Test
-  void the_next_leader_carries_out_what_the_log_does_not_say_to_be_done() {
+  void the_next_leader_repeats_an_effect_whose_completion_is_not_in_the_log() {
     FullStackCluster cluster = FullStackCluster.of(3, 73, Mailer::new);
     String old = cluster.awaitLeader();
-    answers.add(new CompletableFuture<>()); // sent perhaps, and nobody will ever know
+    answers.add(new CompletableFuture<>()); // the first attempt never completes
     String mail = commit(cluster, "a");
     cluster.await("it is begun", TIMEOUT, () -> !sent.isEmpty());
     cluster.elapse(Duration.ofSeconds(5));

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
-/** What can go wrong in a run of the whole stack. */
+/** The kinds of faults in a full-stack run. */
 public enum FullStackFault {
   /** Messages are lost. */
   LOSS(true),
@@ -8,47 +8,47 @@ public enum FullStackFault {
   DUPLICATION(true),
   /** Messages overtake each other. */
   REORDERING(true),
-  /** For a while messages take up to seconds. */
+  /** For a while, messages take up to three seconds. */
   DELAY(true),
-  /** One member does not hear another. */
+  /** A link is cut in one direction. */
   ONE_WAY_CUT(true),
-  /** Some members and the others do not hear each other. */
+  /** The network is split into two sides. */
   PARTITION(true),
-  /** The clocks of the machines do not go equally fast. */
+  /** The machines' clocks run at different rates. */
   CLOCK_DRIFT(false),
-  /** What is ready in actor systems, mailboxes above all, runs in any order, as on threads. */
+  /** Runnable mailboxes and tasks run in random order, as they would on threads. */
   SCHEDULING(false),
-  /** A process stands still for a while. */
+  /** A process is paused for a while. */
   PAUSE(false),
-  /** A process is killed; what it wrote is there when it starts again. */
+  /** A process is killed. Its unflushed writes survive. */
   KILL(false),
-  /** An actor system terminates in order, and starts again. */
+  /** An actor system terminates gracefully, and starts again. */
   TERMINATION(false),
-  /** A member stops in order, and starts again in the same actor system. */
+  /** A member stops gracefully, and starts again in the same actor system. */
   STOP(false),
-  /** The power of a machine goes in the middle of a call of a store. */
+  /** A machine loses power during a storage call. */
   POWER_LOSS(false),
-  /** The power of all machines goes. */
+  /** All machines lose power. */
   POWER_LOSS_OF_ALL(false),
-  /** When power goes, any part of what was not flushed is lost, or torn; else all is there. */
+  /** A power loss drops or tears unflushed writes. Without this fault, they all survive. */
   UNFLUSHED_LOSS(false),
   /** The disks are slow. */
   SLOW_DISK(false),
-  /** A flush fails; later ones succeed, without what the failed one was asked for. */
+  /** A flush fails. Later flushes succeed, but do not store the failed flush's data. */
   FLUSH_ERROR(false),
   /** A disk is full. */
   DISK_FULL(false),
   /** The leadership is handed over. */
   TRANSFER(true),
-  /** Bytes of a member's files are not as they were written, when it starts again. */
+  /** A member's files are corrupted while it is down. */
   DAMAGE(true),
-  /** All files of a member are gone, when it starts again. */
+  /** A member's files are deleted while it is down. */
   WIPE(true),
-  /** A message of another group or boot id, or of somebody who is no member. */
+  /** A message has the wrong group or boot id, or comes from a non-member. */
   FOREIGN_MESSAGE(true),
-  /** Bytes that are no message. */
+  /** A message cannot be decoded. */
   MALFORMED_MESSAGE(true),
-  /** A connection between two processes breaks, or carries nothing more and does not say so. */
+  /** A connection between two processes breaks, or silently drops all traffic. */
   BROKEN_CONNECTION(true);
 
   private final boolean needsOthers;
@@ -57,25 +57,24 @@ public enum FullStackFault {
     this.needsOthers = needsOthers;
   }
 
-  /** Whether it cannot come in a group of one. */
+  /** Returns whether this fault needs more than one member. */
   boolean needsOthers() {
     return needsOthers;
   }
 
-  /** Whether it befalls one message or another, by chance. */
+  /** Returns whether this fault affects individual messages at random. */
   boolean befallsMessages() {
     return this == LOSS || this == DUPLICATION || this == REORDERING;
   }
 
   /**
-   * Whether it is drawn, and comes, apart from the others: a run that does not draw it is the same
-   * as if there were no such kind.
+   * Returns whether this fault has a separate random generator and schedule. Adding such a kind does not change the runs that do not use it.
    */
   boolean isApart() {
     return compareTo(DAMAGE) >= 0;
   }
 
-  /** Whether it comes at instants, one of these after the other, and not all the time. */
+  /** Returns whether this fault is a discrete event on the main schedule. */
   boolean isEvent() {
     return switch (this) {
       case LOSS, DUPLICATION, REORDERING, CLOCK_DRIFT, SCHEDULING, UNFLUSHED_LOSS -> false;

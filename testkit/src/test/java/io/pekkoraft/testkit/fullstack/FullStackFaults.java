@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Brings about the faults that a seed has drawn, one after the other, and undoes each. */
+/** Injects the faults of a plan one after another, and undoes each after a while. */
 final class FullStackFaults {
-  /** With so many, none in fifty is lost once in 24,000 runs. */
+  /** At a loss rate of 2%, only one run in 24,000 loses none of this many messages. */
   private static final int ENOUGH_MESSAGES = 500;
 
   /**
-   * A member that its storage has failed, or that nobody asks for anything, uses its disk no more.
+   * Limits the wait for a storage call, because a failed or idle member does not use its disk.
    */
-  private static final Duration POWER_GOES_WITHIN = Duration.ofSeconds(1);
+  private static final Duration POWER_LOSS_TIMEOUT = Duration.ofSeconds(1);
 
   private final FullStackCluster cluster;
   private final VirtualWorld world;
@@ -32,7 +32,7 @@ final class FullStackFaults {
   private final BrokenConnections connections;
   private boolean on;
 
-  /** How many could have been lost, doubled or overtaken. */
+  /** The number of messages that could have been lost, duplicated or reordered. */
   private long messages;
 
   FullStackFaults(FullStackCluster cluster, FullStackPlan plan, SplittableRandom random) {
@@ -48,19 +48,17 @@ final class FullStackFaults {
     this.connections = new BrokenConnections(this, cluster, plan, apart.split());
   }
 
-  /** What befalls members' files. */
   FileFaults files() {
     return files;
   }
 
-  /** How often each that there is has come. */
+  /** Returns how often each planned fault has occurred. */
   Map<FullStackFault, Long> counts() {
     return counts;
   }
 
   /**
-   * What should have come and has not. Data that is lost needs a loss of power that finds some, and
-   * what befalls one message in fifty needs some hundreds of them.
+   * Returns the planned faults that never occurred. Ignores the loss of unflushed data, which depends on timing, and message faults in runs with few messages.
    */
   List<FullStackFault> missing() {
     return counts.entrySet().stream()
@@ -75,12 +73,12 @@ final class FullStackFaults {
     counts.merge(fault, 1L, Long::sum);
   }
 
-  /** Its process is gone, whatever was under way to end it. */
+  /** Records that a process has ended, even if its graceful shutdown was unfinished. */
   void isGone(String name) {
     ending.remove(name);
   }
 
-  /** Whether a member is stopping, or its actor system terminates. */
+  /** Returns whether a member is stopping, or its actor system is terminating. */
   boolean isEnding(String name) {
     return ending.contains(name);
   }
@@ -89,9 +87,9 @@ final class FullStackFaults {
     return counts.getOrDefault(fault, 0L) > 0;
   }
 
-  // --- from beginning to end
+  // --- lifecycle
 
-  /** Before any machine starts. */
+  /** Sets up the continuous faults. Call this before any machine starts. */
   void prepare() {
     boolean drift = plan.has(FullStackFault.CLOCK_DRIFT);
     for (Machine machine : world.machines()) {
@@ -125,7 +123,7 @@ final class FullStackFaults {
     connections.begin();
   }
 
-  /** Each fault once, in any order, and then whatever comes. */
+  /** Injects the next fault. Every planned kind occurs once before any is repeated. */
   private void next() {
     List<FullStackFault> events = plan.events();
     if (!on || events.isEmpty()) {
@@ -133,11 +131,11 @@ final class FullStackFaults {
     }
     List<FullStackFault> unseen = events.stream().filter(fault -> !hasCome(fault)).toList();
     List<FullStackFault> from = unseen.isEmpty() ? events : unseen;
-    happen(from.get(random.nextInt(from.size())));
+    inject(from.get(random.nextInt(from.size())));
     world.schedule(random.nextLong(gapNanos / 4, gapNanos), this::next);
   }
 
-  /** All is well from now on; all members run. */
+  /** Ends all faults, and starts the members that are down. */
   void end() {
     on = false;
     for (String name : List.copyOf(losingPower)) {
@@ -162,7 +160,7 @@ final class FullStackFaults {
       Machine machine = cluster.machine(name);
       machine.disk().heal();
       machine.resume();
-      // Whose storage failed takes no part until its process starts again, nor who is just ending.
+      // A member that is stopping, or whose storage has failed, needs a new process.
       if (machine.disk().hasFailed() || ending.contains(name)) {
         machine.kill();
       }
@@ -172,7 +170,7 @@ final class FullStackFaults {
 
   // --- single faults
 
-  private void happen(FullStackFault fault) {
+  private void inject(FullStackFault fault) {
     String name = cluster.names().get(random.nextInt(cluster.names().size()));
     String leader = cluster.leader();
     if (leader != null && random.nextBoolean()) {
@@ -200,7 +198,7 @@ final class FullStackFaults {
     return Duration.ofMillis(random.nextLong(leastMillis, mostMillis));
   }
 
-  /** Later, unless all is to be well by then anyway. */
+  /** Schedules a task, which is dropped if the faults have ended by then. */
   void later(Duration after, Runnable what) {
     world.schedule(
         after.toNanos(),
@@ -290,12 +288,12 @@ final class FullStackFaults {
     startLater(name);
   }
 
-  /** In the middle of one of the next calls of its stores, or by itself if there are none. */
+  /** Cuts the power during one of the next storage calls, or after a timeout. */
   private void losePower(String name) {
     Machine machine = cluster.machine(name);
     if (machine.isRunning() && losingPower.add(name)) {
       machine.disk().losePowerAfter(random.nextInt(1, 12));
-      long atLatest = world.nowNanos() + POWER_GOES_WITHIN.toNanos();
+      long atLatest = world.nowNanos() + POWER_LOSS_TIMEOUT.toNanos();
       untilPowerIsLost(name, machine.powerLosses(), atLatest);
     }
   }

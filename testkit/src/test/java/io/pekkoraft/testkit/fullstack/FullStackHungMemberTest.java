@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A leader whose log, or whose state machine, hangs in real actor systems with real logs. */
+/** A leader's disk or state machine hangs, with real actor systems and write-ahead logs. */
 @Tag("slow")
 class FullStackHungMemberTest {
   private static final NodeSettings SETTINGS =
@@ -40,7 +40,7 @@ class FullStackHungMemberTest {
           () -> new NumberedCommands(new KeyValueMachine()));
   private final List<CompletableFuture<Outcome>> answers = new ArrayList<>();
 
-  /** Writes for a while; returns for how long nothing was committed, at most. */
+  /** Writes for the given time, and returns the longest interval without a commit. */
   private Duration longestGap(Duration time) {
     long end = cluster.world().nowNanos() + time.toNanos();
     long committed = cluster.world().nowNanos();
@@ -88,7 +88,7 @@ class FullStackHungMemberTest {
   }
 
   @Test
-  void the_log_of_a_leader_hangs_and_nobody_waits_for_it() {
+  void writes_continue_when_the_leaders_disk_hangs() {
     hang(
         name -> name.startsWith("pekko-raft.persistence"),
         Duration.ofSeconds(1),
@@ -96,7 +96,7 @@ class FullStackHungMemberTest {
   }
 
   @Test
-  void the_state_machine_of_a_leader_hangs_and_another_one_takes_over() {
+  void another_member_takes_over_when_the_leaders_state_machine_hangs() {
     hang(
         name -> name.equals("pekko-raft.state-machine-dispatcher"),
         Duration.ofSeconds(4),

@@ -7,23 +7,21 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * What a random run of the whole stack is drawn from. In a swarm of seeds each run has other kinds
- * of faults switched off, so that those left can go far. A plan can be written as one line, made
- * smaller, and run again.
+ * The parameters of a random full-stack run. Each seed enables only some kinds of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as one line, shrunk and replayed.
  *
- * @param seed draws settings and loads, and with {@code chance} all that happens
- * @param chance 0, or another number for another run of the same kind
- * @param members in the group
- * @param clients how many ask at a time
- * @param faultMillis how long there are faults; then all is calm
- * @param faults the kinds that there are
+ * @param seed determines the workload and, together with {@code chance}, all random choices
+ * @param chance normally 0; another value gives a different run with the same parameters
+ * @param members the size of the group
+ * @param clients the number of concurrent clients
+ * @param faultMillis the duration of the fault phase
+ * @param faults the enabled kinds of faults
  */
 record FullStackPlan(
     long seed, int chance, int members, int clients, long faultMillis, Set<FullStackFault> faults) {
   private static final long FAULT_MILLIS = 20_000;
   private static final int FIELDS = 6;
 
-  /** Of so many runs one has a kind of fault that comes apart from the others. */
+  /** Each separately scheduled kind of fault is enabled in one of this many runs. */
   private static final int SELDOM = 4;
 
   static final String NO_FAULT = "none";
@@ -33,7 +31,7 @@ record FullStackPlan(
     faults = Set.copyOf(faults);
   }
 
-  /** What this seed stands for. */
+  /** Generates the plan for a seed. */
   static FullStackPlan of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int members = random.nextInt(6) == 0 ? 5 : random.nextInt(12) == 0 ? 1 : 3;
@@ -53,7 +51,7 @@ record FullStackPlan(
     return faults.contains(fault);
   }
 
-  /** In one order, whatever the set's is. */
+  /** Returns the enabled event faults, sorted so that runs are reproducible. */
   List<FullStackFault> events() {
     return faults.stream().filter(FullStackFault::isEvent).sorted().toList();
   }
@@ -62,7 +60,7 @@ record FullStackPlan(
     return new SplittableRandom(seed + chance * CHANCES);
   }
 
-  /** For the kinds of faults that come apart from the others. */
+  /** Returns the random generator for the separately scheduled faults. */
   SplittableRandom randomApart() {
     return new SplittableRandom(~(seed + chance * CHANCES)).split();
   }
@@ -99,7 +97,7 @@ record FullStackPlan(
   }
 
   /**
-   * @throws IllegalArgumentException if the text is no plan
+   * @throws IllegalArgumentException if the text is not a plan
    */
   static FullStackPlan parse(String text) {
     String[] parts = text.strip().split(",", -1);
@@ -115,7 +113,7 @@ record FullStackPlan(
         kinds(value(parts[5], "faults")));
   }
 
-  /** Kinds of faults, parted by plus signs, or {@link #NO_FAULT}. */
+  /** Parses fault names that are separated by plus signs, or {@link #NO_FAULT}. */
   static Set<FullStackFault> kinds(String text) {
     Set<FullStackFault> kinds = EnumSet.noneOf(FullStackFault.class);
     if (!text.equals(NO_FAULT)) {

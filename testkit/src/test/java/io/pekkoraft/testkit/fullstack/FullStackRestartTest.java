@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Members that stop, start again in the same actor system, and state machines that throw. */
+/** Tests restarts of a member within one actor system, and state machines that throw. */
 @ExtendWith(QuietLog.class)
 class FullStackRestartTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -28,7 +28,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void what_was_meant_for_an_earlier_boot_is_ignored_and_its_sender_probes_again() {
+  void messages_for_an_earlier_boot_are_ignored_and_the_leader_probes_again() {
     FullStackCluster cluster = FullStackCluster.of(3, 21, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();
@@ -76,7 +76,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void what_arrives_where_no_member_is_becomes_a_dead_letter_and_nothing_else() {
+  void messages_to_a_stopped_member_become_dead_letters() {
     FullStackCluster cluster = FullStackCluster.of(3, 23, RegisterMachine::new);
     String leader = cluster.awaitLeader();
     String follower = cluster.others(leader).get(0);
@@ -93,7 +93,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void a_command_that_is_too_large_is_refused_and_troubles_nobody() {
+  void an_oversized_command_is_refused_without_disturbing_the_group() {
     FullStackCluster cluster = FullStackCluster.of(3, 24, RegisterMachine::new);
     String leader = cluster.awaitLeader();
     for (String name : cluster.names()) {

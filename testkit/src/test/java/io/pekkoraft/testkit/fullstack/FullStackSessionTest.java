@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Commands take effect once though answers are lost, leaders die, and logs are cut. */
+/** Commands take effect once, despite lost replies, crashed leaders and compacted logs. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullStackSessionTest {
@@ -55,7 +55,7 @@ class FullStackSessionTest {
     return answer.join();
   }
 
-  private static void isCount(Outcome outcome, int count) {
+  private static void assertCount(Outcome outcome, int count) {
     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
     assertThat(((Outcome.Committed) outcome).result()).containsExactly(count);
   }
@@ -66,7 +66,7 @@ class FullStackSessionTest {
     return status.join();
   }
 
-  private static void allCount(FullStackCluster cluster, int count) {
+  private static void awaitCountOnAll(FullStackCluster cluster, int count) {
     cluster.await(
         "a count of " + count,
         TIMEOUT,
@@ -76,22 +76,22 @@ class FullStackSessionTest {
   }
 
   @Test
-  void a_leader_that_cannot_hear_what_became_of_a_command_asks_its_successor() {
+  void a_session_on_a_deposed_leader_gets_its_reply_from_the_new_leader() {
     FullStackCluster cluster = FullStackCluster.of(3, 51, Counter::new);
     String old = cluster.awaitLeader();
     RaftSession session = cluster.group(old).session(MINUTE);
-    isCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
+    assertCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
 
     cluster.others(old).forEach(other -> cluster.cutOneWay(other, old));
     CompletableFuture<Outcome> doubtful =
         session.propose(new byte[] {2}, TIMEOUT).toCompletableFuture();
     String next = cluster.awaitLeaderAmong(cluster.others(old));
     assertThat(doubtful).isNotDone();
-    isCount(answer(cluster, cluster.group(next).propose(new byte[] {3}, TIMEOUT)), 3);
+    assertCount(answer(cluster, cluster.group(next).propose(new byte[] {3}, TIMEOUT)), 3);
 
     cluster.heal();
-    isCount(answer(cluster, doubtful), 2);
-    allCount(cluster, 3);
+    assertCount(answer(cluster, doubtful), 2);
+    awaitCountOnAll(cluster, 3);
   }
 
   @Test
@@ -99,7 +99,7 @@ class FullStackSessionTest {
     FullStackCluster cluster = FullStackCluster.of(3, 52, Counter::new);
     String old = cluster.awaitLeader();
     RaftSession session = cluster.group(cluster.others(old).get(0)).session(MINUTE);
-    isCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
+    assertCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
     for (int i = 2; i <= 5; i++) {
       String leader = cluster.awaitLeader();
       CompletableFuture<Outcome> doubtful =
@@ -110,13 +110,13 @@ class FullStackSessionTest {
         cluster.elapse(Duration.ofMillis(100));
         cluster.start(leader);
       }
-      isCount(answer(cluster, doubtful), i);
+      assertCount(answer(cluster, doubtful), i);
     }
-    allCount(cluster, 5);
+    awaitCountOnAll(cluster, 5);
   }
 
   @Test
-  void a_key_is_remembered_by_snapshots_and_by_members_that_start_again() {
+  void an_idempotency_key_survives_snapshots_and_restarts() {
     NodeSettings smallLog =
         new NodeSettings(
             Duration.ofMillis(100),
@@ -137,36 +137,36 @@ class FullStackSessionTest {
     cluster.awaitLeader();
     Outcome once =
         answer(cluster, cluster.group(first).proposeOnce("k", MINUTE, new byte[9], TIMEOUT));
-    isCount(once, 1);
+    assertCount(once, 1);
     for (int i = 0; status(cluster, second).snapshotIndex() < 10; i++) {
       cluster.commit(new byte[900], TIMEOUT);
       assertThat(i).isLessThan(100);
     }
     int count = ((Counter) cluster.stateMachine(cluster.awaitLeader())).count;
-    allCount(cluster, count);
+    awaitCountOnAll(cluster, count);
     cluster.names().forEach(name -> cluster.machine(name).losePower());
     cluster.names().forEach(cluster::start);
     cluster.awaitLeader();
 
     Outcome again =
         answer(cluster, cluster.group(second).proposeOnce("k", MINUTE, new byte[9], TIMEOUT));
-    isCount(again, 1);
+    assertCount(again, 1);
     assertThat(((Outcome.Committed) again).index()).isEqualTo(((Outcome.Committed) once).index());
     Outcome other =
         answer(cluster, cluster.group(first).proposeOnce("k", MINUTE, new byte[8], TIMEOUT));
     assertThat(other).isInstanceOf(Outcome.Rejected.class);
-    allCount(cluster, count);
+    awaitCountOnAll(cluster, count);
   }
 
   @Test
-  void a_session_whose_client_is_cut_off_ends_and_then_the_log_is_quiet() {
+  void the_session_of_an_isolated_client_expires_and_the_log_stops_growing() {
     FullStackCluster cluster = FullStackCluster.of(3, 54, Counter::new);
     String leader = cluster.awaitLeader();
     String client = cluster.others(leader).get(0);
     RaftSession session = cluster.group(client).session(Duration.ofSeconds(10));
-    isCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
-    cluster.elapse(MINUTE); // and it is there all the while
-    isCount(answer(cluster, session.propose(new byte[] {2}, TIMEOUT)), 2);
+    assertCount(answer(cluster, session.propose(new byte[] {1}, TIMEOUT)), 1);
+    cluster.elapse(MINUTE); // the idle session is kept alive
+    assertCount(answer(cluster, session.propose(new byte[] {2}, TIMEOUT)), 2);
 
     cluster.isolate(client);
     CompletableFuture<Outcome> tried =
@@ -182,11 +182,11 @@ class FullStackSessionTest {
     assertThat(((Outcome.Rejected) refused).reason()).contains("open another");
     assertThat(answer(cluster, tried))
         .isInstanceOfAny(Outcome.Rejected.class, Outcome.Indeterminate.class);
-    allCount(cluster, 2);
+    awaitCountOnAll(cluster, 2);
   }
 
   @Test
-  void a_closed_session_answers_what_waits_and_ends() {
+  void a_closed_session_completes_its_pending_commands_and_ends() {
     FullStackCluster cluster = FullStackCluster.of(3, 55, Counter::new);
     String leader = cluster.awaitLeader();
     RaftSession session = cluster.group(leader).session(MINUTE);
@@ -200,7 +200,7 @@ class FullStackSessionTest {
         .isInstanceOf(Outcome.Rejected.class);
     waiting.forEach(
         asked -> assertThat(answer(cluster, asked)).isInstanceOf(Outcome.Committed.class));
-    allCount(cluster, 3);
+    awaitCountOnAll(cluster, 3);
     cluster.elapse(Duration.ofSeconds(1));
     long quiet = status(cluster, leader).commitIndex();
     cluster.elapse(Duration.ofMinutes(2));

@@ -6,9 +6,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of the whole stack whose failure is made smaller. Says, parted by tabs: what was violated,
- * the plan, the plan that is left, how many runs that took, and what a run of it from its line
- * violates.
+ * A trial for mutants that shrinks a failing full-stack run. Its result has five tab-separated fields: the violated invariant, the original plan, the shrunk plan, the number of runs used, and the invariant that a replay violates.
  */
 public final class FullStackShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);

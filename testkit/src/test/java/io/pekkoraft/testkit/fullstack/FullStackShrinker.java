@@ -8,17 +8,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a failing plan small: fewer kinds of faults, fewer clients, less time, as long as the same
- * is violated. Each smaller plan is another run, so each gets a few chances to fail.
+ * Shrinks a failing plan. It reduces the kinds of faults, the clients and the time for as long as the same invariant is violated. Any change gives a different run, so each candidate gets several attempts.
  */
 final class FullStackShrinker {
   private static final int CHANCES = 3;
 
   /**
-   * A failure.
+   * A failed run.
    *
-   * @param invariant what was violated, in short
-   * @param report all of it
+   * @param invariant the name of the violated invariant
+   * @param report the full failure message
    */
   record Failure(FullStackPlan plan, String invariant, String report) {}
 
@@ -27,8 +26,8 @@ final class FullStackShrinker {
   private Failure best;
 
   /**
-   * @param run see {@link #failure}
-   * @param limitNanos of real time; what was found by then is the result
+   * @param run runs a plan, as {@link #failure} does
+   * @param limitNanos the real time after which the smallest failure so far is returned
    */
   FullStackShrinker(
       Failure failure, Function<FullStackPlan, @Nullable Failure> run, long limitNanos) {
@@ -50,13 +49,13 @@ final class FullStackShrinker {
       return new Failure(plan, violation.invariant(), String.valueOf(violation.getMessage()));
     } catch (AssertionError | RuntimeException thrown) {
       String report = String.valueOf(thrown.getMessage());
-      // Without names and numbers, which are others in another run.
+      // Strip names and numbers, which differ between runs.
       String first = report.lines().findFirst().orElse("").replaceAll("[:=\\[].*", "");
       return new Failure(plan, thrown.getClass().getSimpleName() + " " + first, report);
     }
   }
 
-  /** Time first: with less of it the same happens up to its end, and every later run is shorter. */
+  /** Reduces the time first, which keeps the start of the run and speeds up all later attempts. */
   Failure shrink() {
     lessTime();
     fewerFaults();
@@ -68,11 +67,11 @@ final class FullStackShrinker {
   private void lessTime() {
     while (best.plan().faultMillis() > 1
         && accept(best.plan().withFaultsFor(best.plan().faultMillis() / 2))) {
-      // half of that, then
+      // keep halving
     }
   }
 
-  /** Half of the kinds at once, then half of those that are left, and so on down to each alone. */
+  /** Tries to remove kinds of faults in blocks, halving the block size in each round. */
   private void fewerFaults() {
     for (int size = (best.plan().faults().size() + 1) / 2; size > 0; size /= 2) {
       List<FullStackFault> kinds = best.plan().faults().stream().sorted().toList();

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a member does when its journal fails, is slow, or is long. Everything that members say is
- * compared with their disks meanwhile, as always.
+ * Tests members with failing or slow storage, and the recovery of a long log. As in all full-stack tests, each member's messages are checked against its disk.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -48,29 +47,29 @@ class FullStackStorageTest {
     return answer.join();
   }
 
-  /** Messages of this member from now on. */
-  private static List<Flight> said(FullStackCluster cluster, String name) {
-    List<Flight> said = new ArrayList<>();
+  /** Returns a list that collects the messages that a member sends from now on. */
+  private static List<Flight> sent(FullStackCluster cluster, String name) {
+    List<Flight> sent = new ArrayList<>();
     cluster
         .world()
         .network()
         .onSend(
             flight -> {
               if (flight.from().name().equals(name)) {
-                said.add(flight);
+                sent.add(flight);
               }
             });
-    return said;
+    return sent;
   }
 
-  private static void takesNoPart(FullStackCluster cluster, String name, String why) {
+  private static void assertFailed(FullStackCluster cluster, String name, String why) {
     cluster.await(
         "the failure of " + name,
         Duration.ofSeconds(2),
         () -> status(cluster, name).role() == RaftStatus.Role.FAILED);
-    List<Flight> said = said(cluster, name);
+    List<Flight> sent = sent(cluster, name);
     cluster.elapse(Duration.ofSeconds(5));
-    assertThat(said).as("a failed member acknowledges, grants and leads nothing").isEmpty();
+    assertThat(sent).as("a failed member acknowledges, grants and leads nothing").isEmpty();
     assertThat(status(cluster, name).reason()).contains(why);
     assertThat(cluster.group(name).leadership()).isNull();
     assertThat(propose(cluster, name)).isInstanceOf(Outcome.MemberFailed.class);
@@ -83,7 +82,7 @@ class FullStackStorageTest {
     String leader = cluster.awaitLeader();
     cluster.machine(leader).disk().failFlushAfter(0);
     propose(cluster, leader);
-    takesNoPart(cluster, leader, "the flush failed");
+    assertFailed(cluster, leader, "the flush failed");
 
     cluster.awaitLeaderAmong(cluster.others(leader));
     cluster.commit(new byte[] {8}, TIMEOUT);
@@ -95,14 +94,14 @@ class FullStackStorageTest {
   }
 
   @Test
-  void a_member_whose_directory_is_not_flushed_says_so_until_it_is_started_again() {
+  void a_failed_directory_flush_fails_the_member_until_it_is_restarted() {
     FullStackCluster cluster = FullStackCluster.of(3, 21, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String follower = cluster.others(cluster.awaitLeader()).get(0);
     cluster.machine(follower).kill();
     cluster.machine(follower).disk().failDirectorySyncAfter(0);
     cluster.start(follower);
-    takesNoPart(cluster, follower, "the flush of the directory failed");
+    assertFailed(cluster, follower, "the flush of the directory failed");
     cluster.machine(follower).kill();
     cluster.start(follower);
     cluster.commit(new byte[] {8}, TIMEOUT);
@@ -111,7 +110,7 @@ class FullStackStorageTest {
   }
 
   @Test
-  void files_are_changed_only_when_their_process_is_gone() {
+  void a_test_cannot_change_the_files_of_a_running_process() {
     FullStackCluster cluster = FullStackCluster.of(1, 22, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     Disk disk = cluster.machine("a").disk();
@@ -142,12 +141,12 @@ class FullStackStorageTest {
   @EnumSource(
       value = Fault.class,
       names = {"WRITE_FAILS", "EVENT_REJECTED"})
-  void a_write_that_fails_or_is_rejected_latches_the_member(Fault fault) {
+  void a_failed_or_rejected_write_fails_the_member(Fault fault) {
     FullStackCluster cluster = faulty(12, fault, 2);
     for (byte i = 0; i < 5; i++) {
       cluster.commit(new byte[] {i}, TIMEOUT);
     }
-    takesNoPart(cluster, "a", "injected: not written");
+    assertFailed(cluster, "a", "injected: not written");
     cluster.commit(new byte[] {8}, TIMEOUT);
   }
 
@@ -155,7 +154,7 @@ class FullStackStorageTest {
   void a_member_whose_journal_cannot_be_replayed_takes_no_part() {
     FullStackCluster cluster = faulty(13, Fault.REPLAY_FAILS, 0);
     cluster.commit(new byte[] {8}, TIMEOUT);
-    takesNoPart(cluster, "a", "injected: unreadable");
+    assertFailed(cluster, "a", "injected: unreadable");
   }
 
   private static FullStackCluster withSlowFollower(long seed, Config ofFollower) {
@@ -179,7 +178,7 @@ class FullStackStorageTest {
   }
 
   @Test
-  void a_write_that_outlasts_a_circuit_breaker_latches_the_member() {
+  void a_circuit_breaker_timeout_fails_the_member() {
     String journal = "pekko-raft.persistence.journal.";
     String breaker = journal + "circuit-breaker.";
     FullStackCluster cluster =
@@ -193,12 +192,12 @@ class FullStackStorageTest {
                     "2s",
                     journal + "direct-replies",
                     false)));
-    cluster.elapse(Duration.ofMinutes(2)); // all that the journal's thread does takes so long
-    takesNoPart(cluster, "a", "Circuit Breaker Timed out");
+    cluster.elapse(Duration.ofMinutes(2)); // each of the journal's disk calls takes 20 s
+    assertFailed(cluster, "a", "Circuit Breaker Timed out");
   }
 
   @Test
-  void a_disk_that_stands_still_only_delays_its_member_as_there_is_no_breaker() {
+  void without_a_circuit_breaker_a_stalled_disk_only_delays_its_member() {
     FullStackCluster cluster = withSlowFollower(18, ConfigFactory.empty());
     cluster.elapse(Duration.ofMinutes(1));
     cluster.machine("a").disk().heal();
@@ -209,14 +208,14 @@ class FullStackStorageTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void a_leader_whose_disk_takes_seconds_goes_on_to_lead(int seconds) {
+  void a_leader_whose_disk_takes_seconds_stays_the_leader(int seconds) {
     FullStackCluster cluster = FullStackCluster.of(3, 15, RegisterMachine::new);
     String leader = cluster.awaitLeader();
     Duration slow = Duration.ofSeconds(seconds);
     cluster.machine(leader).disk().setLatency(slow, slow);
     long term = cluster.checks().highestTerm();
     for (byte i = 0; i < 4; i++) {
-      // Its state machine waits for the disk too, in this world: so does the answer.
+      // In the simulation, a slow disk also delays the state machine and thus the reply.
       cluster.commit(new byte[] {i}, slow.multipliedBy(4));
     }
     assertThat(cluster.leader()).isEqualTo(leader);
@@ -225,7 +224,7 @@ class FullStackStorageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"journal", "state-machine", "snapshot-parts"})
-  void a_member_that_loses_a_helper_fails_instead_of_seeming_to_work(String helper) {
+  void a_member_fails_when_one_of_its_child_actors_stops(String helper) {
     FullStackCluster cluster = FullStackCluster.of(3, 16, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();
@@ -238,11 +237,11 @@ class FullStackStorageTest {
                       .actorSelection("/system/pekko-raft-group/" + helper);
               there.tell(PoisonPill.getInstance(), null);
             });
-    takesNoPart(cluster, leader, "the actor " + helper + " has stopped");
+    assertFailed(cluster, leader, "the actor " + helper + " has stopped");
     cluster.awaitLeaderAmong(cluster.others(leader));
   }
 
-  /** Turned off, with all that it wrote on its disk; what is not there any more is known. */
+  /** Kills a process, flushes its writes, and tells the checks to expect a loss of data. */
   private static Disk turnedOff(FullStackCluster cluster, String name) {
     Machine machine = cluster.machine(name);
     cluster.disks().look(machine);
@@ -260,7 +259,7 @@ class FullStackStorageTest {
     Disk disk = turnedOff(cluster, follower);
     disk.damage();
     cluster.start(follower);
-    takesNoPart(cluster, follower, "NEEDS_REPAIR");
+    assertFailed(cluster, follower, "NEEDS_REPAIR");
     cluster.commit(new byte[] {8}, TIMEOUT);
   }
 
@@ -271,12 +270,12 @@ class FullStackStorageTest {
     String leader = cluster.awaitLeader();
     turnedOff(cluster, leader).wipe();
     cluster.start(leader);
-    takesNoPart(cluster, leader, "NEEDS_READMISSION");
+    assertFailed(cluster, leader, "NEEDS_READMISSION");
     cluster.commit(new byte[] {8}, TIMEOUT);
   }
 
   @Test
-  void a_long_log_with_snapshots_is_recovered_by_all_at_once() {
+  void all_members_recover_a_long_log_with_snapshots_after_a_power_loss() {
     NodeSettings settings =
         new NodeSettings(
             Duration.ofMillis(100),

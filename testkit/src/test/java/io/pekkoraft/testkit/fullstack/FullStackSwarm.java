@@ -20,9 +20,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One random run of the whole stack, of a group that replicates keys and values: a plan says which
- * faults there are; they come for a while; then all is calm, and the group has to recover. What
- * clients were told must be linearizable.
+ * One random full-stack run of a replicated key-value store. The plan's faults are injected for a while, and then the group must recover. The clients' history must be linearizable.
  */
 public final class FullStackSwarm {
   private static final Duration CALM = Duration.ofSeconds(20);
@@ -30,18 +28,18 @@ public final class FullStackSwarm {
   private static final Duration LONGEST_REQUEST = Duration.ofSeconds(5);
   private static final long MOST_GAP_NANOS = 300_000_000;
 
-  /** So many terms may pass until there is a leader again (L4). */
+  /** The number of terms that the group may need to elect a leader after the faults (L4). */
   private static final long MOST_TERMS = 3;
 
   /**
-   * How a run went; that it returned says that no invariant was violated.
+   * The statistics of a run that violated no invariant.
    *
-   * @param steps mailbox runs, tasks, timers and arrivals
-   * @param looks how often a promise was compared with a disk
-   * @param searched operations whose history was searched for an explanation
-   * @param withoutLoss damages that did not matter: their members took part again
-   * @param out members that have lost files, or what was in them: they take no part
-   * @param faults how often each came; those that the seed did not draw are left out
+   * @param steps the number of mailbox runs, tasks, timers and message arrivals
+   * @param looks how often the checks inspected a disk
+   * @param searched the number of operations that the linearizability search checked
+   * @param withoutLoss how often damage to files was harmless
+   * @param out the number of members that failed because of missing or damaged files
+   * @param faults how often each planned fault occurred
    */
   public record Result(
       long seed,
@@ -65,7 +63,7 @@ public final class FullStackSwarm {
   private final KeyValueClients<String> clients;
   private long searched;
 
-  /** Those that take part in the calm: all but whom damage has taken out. */
+  /** The members that still work after the faults. */
   private List<String> members = List.of();
 
   private FullStackSwarm(FullStackPlan plan, String replay) {
@@ -96,12 +94,12 @@ public final class FullStackSwarm {
     return seed % 9 == 5;
   }
 
-  /** In one run of six the members themselves ask their state machines, when they may. */
+  /** In one run of six, the state machine declares that it applies commands quickly. */
   private static boolean isQuick(long seed) {
     return seed % 6 == 4;
   }
 
-  /** In one run of four reads cost no entry. */
+  /** In one run of four, reads bypass the log. */
   private static @Nullable SplittableRandom reads(long seed) {
     return seed % 4 == 0 ? new SplittableRandom(~seed) : null;
   }
@@ -111,7 +109,7 @@ public final class FullStackSwarm {
     return seed % 7 == 0;
   }
 
-  /** Logs are cut often, and a snapshot is several parts. */
+  /** Returns settings under which logs are compacted often, and snapshots have several parts. */
   private static NodeSettings settings(SplittableRandom random) {
     return new NodeSettings(
         Duration.ofMillis(100),
@@ -137,10 +135,10 @@ public final class FullStackSwarm {
   }
 
   /**
-   * Runs a plan; a run that fails gets a picture.
+   * Runs a plan, and writes a picture of the run if it fails.
    *
-   * @param replay the command that runs it again, for the report
-   * @throws AssertionError if something happened that must not, or nothing happened that must
+   * @param replay the command that repeats the run, shown in a failure report
+   * @throws AssertionError if a safety or liveness check fails
    */
   static Result drawn(FullStackPlan plan, String replay) {
     String kind = plan.equals(FullStackPlan.of(plan.seed())) ? "" : "-smaller";
@@ -184,7 +182,7 @@ public final class FullStackSwarm {
     if (upgrades(plan.seed()) && members.size() == plan.members()) {
       must("L14 what all members know comes into force", CALM, this::isUpgraded);
     }
-    stayAsItIs();
+    checkStableLeader();
     requireSameMembers();
     searched =
         new LinearizabilityChecker<>(new KeyValueSpecification())
@@ -205,7 +203,7 @@ public final class FullStackSwarm {
     }
   }
 
-  /** If it is down, or on its way there, it is upgraded when it comes back. */
+  /** Restarts a member with version 2. A member that is down or stopping gets it at its next start. */
   private void upgrade(String name) {
     cluster.upgrade(name, () -> stateMachine(2));
     if (cluster.isRunning(name)
@@ -251,8 +249,7 @@ public final class FullStackSwarm {
   }
 
   /**
-   * L1 to L4: a leader soon, a commit through every member, all members the same, few terms; of
-   * those whose files are whole.
+   * Checks L1 to L4 for the members with intact files: a leader is elected soon and in few terms, a command commits through each member, and all members converge.
    */
   private void recover() {
     long termBefore = cluster.checks().highestTerm();
@@ -286,8 +283,8 @@ public final class FullStackSwarm {
     }
   }
 
-  /** L7: the leader goes on, also when two of the others do not hear each other. */
-  private void stayAsItIs() {
+  /** Checks L7: the leader stays, even when the link between two followers is cut. */
+  private void checkStableLeader() {
     String leader = cluster.awaitLeader();
     long term = cluster.checks().highestTerm();
     List<String> others = members.stream().filter(name -> !name.equals(leader)).toList();

@@ -20,10 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Random runs of the whole stack. {@code -Draft.fullstack.seeds=N} runs N of them, {@code
- * -Draft.fullstack.seed.first=S} from S on, {@code -Draft.fullstack.faults=DAMAGE+WIPE} with these
- * kinds of faults alone. What fails is drawn, made smaller for a minute, drawn again, and the
- * command printed that runs it again.
+ * Random full-stack runs. {@code -Draft.fullstack.seeds=N} sets the number of seeds, {@code -Draft.fullstack.seed.first=S} the first seed, and {@code -Draft.fullstack.faults=DAMAGE+WIPE} the kinds of faults. A failing run is shrunk for up to a minute. Both the original and the shrunk run get a picture and a replay command.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
@@ -32,14 +29,14 @@ class FullStackSwarmTest {
   private static final long FIRST = Long.getLong("raft.fullstack.seed.first", 1);
   private static final long SHRINK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Instead of the kinds that each seed draws. */
+  /** If not empty, replaces the kinds of faults that each seed would choose. */
   private static final Set<FullStackFault> ONLY =
       FullStackPlan.kinds(System.getProperty("raft.fullstack.faults", FullStackPlan.NO_FAULT));
 
-  /** So many seeds draw every fault. */
+  /** A sweep of at least this many seeds must cover every kind of fault. */
   private static final int ENOUGH_SEEDS = 30;
 
-  /** Further seeds run only while chance has left out a fault or a kind of damage. */
+  /** The limit on extra seeds, which run until every kind of fault and damage has occurred. */
   private static final int MOST_FURTHER_SEEDS = 100;
 
   private static final String TEST =
@@ -88,9 +85,7 @@ class FullStackSwarmTest {
   }
 
   @Test
-  @Timeout(
-      value = 10,
-      unit = TimeUnit.MINUTES) // under a minute, unless the machine is busy or N is large
+  @Timeout(value = 10, unit = TimeUnit.MINUTES) // allows for a busy machine or many seeds
   void random_faults_break_no_invariant_of_the_whole_stack_and_it_recovers() {
     Map<FullStackFault, Long> faults = new EnumMap<>(FullStackFault.class);
     List<Result> results = new ArrayList<>();
@@ -124,9 +119,9 @@ class FullStackSwarmTest {
     return missing;
   }
 
-  /** A red seed once: the check took the true result for a word of a member that has failed. */
+  /** A regression test for the checks, which once rejected a valid result from a failed member. */
   @Test
-  void a_slow_state_machine_tells_a_result_after_the_storage_has_failed() {
+  void a_slow_state_machine_may_reply_after_the_storage_has_failed() {
     assertThat(run(1050).faults()).containsKey(FullStackFault.FLUSH_ERROR);
   }
 
@@ -163,7 +158,7 @@ class FullStackSwarmTest {
   }
 
   @Test
-  void a_plan_is_read_as_it_was_written() {
+  void a_printed_plan_parses_to_an_equal_plan() {
     for (long seed = 1; seed <= 20; seed++) {
       FullStackPlan plan = FullStackPlan.of(seed).withChance(3).withClients(2).withFaultsFor(700);
       assertThat(FullStackPlan.parse(plan.toString())).isEqualTo(plan);
@@ -172,9 +167,9 @@ class FullStackSwarmTest {
     assertThat(FullStackPlan.parse(calm.toString())).isEqualTo(calm);
   }
 
-  /** With a stand-in for a run: whatever has these two faults fails. */
+  /** Uses a fake run, which fails if a plan has both faults and lasts more than two seconds. */
   @Test
-  void what_fails_is_made_smaller_until_only_what_it_needs_is_left() {
+  void shrinking_keeps_only_the_faults_that_cause_the_failure() {
     EnumSet<FullStackFault> needed = EnumSet.of(FullStackFault.PAUSE, FullStackFault.KILL);
     FullStackPlan all = FullStackPlan.of(1).with(EnumSet.allOf(FullStackFault.class));
     Failure found = new Failure(all, "I0", "");

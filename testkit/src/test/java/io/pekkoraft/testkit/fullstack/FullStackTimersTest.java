@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A state machine hears of time, timers and the ends of sessions, at the same entry everywhere. */
+/** All members see the same log time, timers and session ends at the same entries. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullStackTimersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Its state is what it was told. A command is the name of a timer of ten seconds. */
+  /** Records every callback. Each command starts a ten-second timer of that name. */
   private static class Diary implements StateMachine {
     final List<String> lines = new ArrayList<>();
 
@@ -113,7 +113,7 @@ class FullStackTimersTest {
   }
 
   @Test
-  void timers_of_one_leader_are_due_under_the_next_and_never_early() {
+  void timers_survive_a_change_of_leader_and_never_fire_early() {
     FullStackCluster cluster = FullStackCluster.of(3, 61, TimedDiary::new);
     String old = cluster.awaitLeader();
     String follower = cluster.others(old).get(0);
@@ -136,7 +136,7 @@ class FullStackTimersTest {
   }
 
   @Test
-  void a_timer_needs_no_machine_that_uses_time() {
+  void timers_work_even_if_the_state_machine_does_not_ask_for_the_time() {
     FullStackCluster cluster = FullStackCluster.of(3, 62, Diary::new);
     String leader = cluster.awaitLeader();
     cluster.elapse(Duration.ofMinutes(1));
@@ -147,7 +147,7 @@ class FullStackTimersTest {
   }
 
   @Test
-  void the_end_of_a_session_is_told_by_the_number_that_its_commands_had() {
+  void the_end_of_a_session_is_reported_with_the_same_id_as_its_commands() {
     FullStackCluster cluster = FullStackCluster.of(3, 63, Diary::new);
     String leader = cluster.awaitLeader();
     RaftSession session = cluster.group(leader).session(Duration.ofMinutes(1));

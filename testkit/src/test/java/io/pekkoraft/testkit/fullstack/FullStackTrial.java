@@ -12,7 +12,7 @@ public final class FullStackTrial implements LongFunction<@Nullable String> {
     return inOwnLoader(() -> noticed(seed));
   }
 
-  /** Pekko makes many things from the names of their classes: the mutant's, not the others. */
+  /** Sets the context class loader, so that Pekko loads the mutant's classes by name. */
   static @Nullable String inOwnLoader(Supplier<@Nullable String> trial) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
@@ -31,7 +31,7 @@ public final class FullStackTrial implements LongFunction<@Nullable String> {
     } catch (InvariantViolation violation) {
       return violation.invariant();
     } catch (AssertionError failure) {
-      // That clients saw what cannot be explained, mostly.
+      // Usually a history that is not linearizable.
       return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     } catch (RuntimeException | StackOverflowError thrown) {
       return "threw " + thrown.getClass().getSimpleName();

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Gives each command a number of its own and some ballast, so that no two are equal and the log
- * grows; a state machine sees neither.
+ * Wraps a state machine. Each command is prefixed with a number, to make it unique, and with padding, to make the log grow. The wrapped state machine sees neither.
  */
 final class NumberedCommands implements StateMachine {
   private static final int HEAD = Long.BYTES + Short.BYTES;
@@ -24,7 +23,7 @@ final class NumberedCommands implements StateMachine {
   }
 
   /**
-   * @param version the newest that it knows: snapshots of the later ones begin with their number
+   * @param version the newest supported version; from version 2 on, snapshots start with their version
    */
   NumberedCommands(StateMachine inner, boolean quick, int version) {
     this.inner = inner;
@@ -42,22 +41,22 @@ final class NumberedCommands implements StateMachine {
     inForce = now;
   }
 
-  static byte[] command(long number, int ballast, byte[] inner) {
-    return ByteBuffer.allocate(HEAD + ballast + inner.length)
+  static byte[] command(long number, int padding, byte[] inner) {
+    return ByteBuffer.allocate(HEAD + padding + inner.length)
         .putLong(number)
-        .putShort((short) ballast)
-        .put(new byte[ballast])
+        .putShort((short) padding)
+        .put(new byte[padding])
         .put(inner)
         .array();
   }
 
   @Override
   public byte[] apply(long index, byte[] command) {
-    int ballast = ByteBuffer.wrap(command).getShort(Long.BYTES);
-    return inner.apply(index, Arrays.copyOfRange(command, HEAD + ballast, command.length));
+    int padding = ByteBuffer.wrap(command).getShort(Long.BYTES);
+    return inner.apply(index, Arrays.copyOfRange(command, HEAD + padding, command.length));
   }
 
-  /** Without a number: it leaves no trace. */
+  /** Queries have no prefix, because they do not enter the log. */
   @Override
   public byte[] query(byte[] query) {
     return inner.query(query);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Holds the last command; its answer is the one before. */
+/** Stores the last command, and replies with the previous one. */
 class RegisterMachine implements StateMachine {
   private byte[] value = {};
 

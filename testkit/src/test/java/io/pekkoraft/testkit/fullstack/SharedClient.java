@@ -30,8 +30,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One start of a process that uses what a group keeps: at random, all the time, and held against
- * {@link SharedFacts}.
+ * The workload of one process in a {@link SharedSwarm}. It sends random requests to the replicated structures, and checks the replies against {@link SharedFacts}.
  */
 final class SharedClient {
   static final String SERVICES = "services/";
@@ -40,7 +39,7 @@ final class SharedClient {
   private static final int MOST_SERVICES = 3;
   private static final int LONGEST_MILLIS = 3_000;
 
-  /** A clock may be slow, and deadlines are looked at now and then. */
+  /** Allows for slow clocks, and for deadlines being checked only periodically. */
   private static final double TOLERANCE = 1.1;
 
   private static final long TOLERANCE_NANOS = 100_000_000;
@@ -132,7 +131,7 @@ final class SharedClient {
     return "k" + random.nextInt(KEYS);
   }
 
-  /** Sees to it that a client that asks is answered in time: L5. */
+  /** Handles the outcome of a request, and checks that it arrives by the deadline (L5). */
   private <T> void asked(
       String what, Duration timeout, CompletionStage<T> answer, Consumer<T> then) {
     CompletableFuture<T> awaited = answer.toCompletableFuture();
@@ -200,7 +199,7 @@ final class SharedClient {
     }
   }
 
-  /** Both or none, and with a time to live. */
+  /** Puts two keys atomically, one of them with a time to live. */
   private void putTwo(Duration timeout) {
     String value = String.valueOf(swarm.newId());
     Duration timeToLive = Duration.ofMillis(random.nextInt(100, 2_000));
@@ -311,7 +310,7 @@ final class SharedClient {
         });
   }
 
-  /** As long as this process is there. */
+  /** Registers an ephemeral key, or releases the oldest one if there are enough. */
   private void register(Duration timeout) {
     registered.removeIf(one -> !one.isHeld());
     if (registered.size() >= MOST_SERVICES) {
@@ -335,7 +334,7 @@ final class SharedClient {
         });
   }
 
-  // --- commands of the application's own
+  // --- the application's own commands
 
   private interface Proposal {
     CompletionStage<Outcome> of(byte[] command, Duration timeout);
@@ -362,7 +361,7 @@ final class SharedClient {
         : client.propose(command, timeout);
   }
 
-  /** Another process may ask for the same. */
+  /** Proposes a command with an idempotency key that other processes may use too. */
   private void once(Duration timeout) {
     long id = swarm.sharedId();
     asked(
@@ -379,7 +378,7 @@ final class SharedClient {
 
   // --- a watch
 
-  /** It goes on where this machine's process has been told last, in any of its runs. */
+  /** Starts a watch after the last revision that this machine has seen, even before a restart. */
   private void watch() {
     RaftMap.Watcher<String> watcher =
         new RaftMap.Watcher<>() {
@@ -400,7 +399,7 @@ final class SharedClient {
             check(false, "a watch has no gap", "forgotten");
           }
 
-          /** Members are cut off, removed and added again: the watch waits for that. */
+          /** Resumes the watch, because members may be cut off, removed and added again. */
           @Override
           public void failed(WatchFailure failure) {
             WatchFailure.Reason reason = failure.reason();
@@ -418,7 +417,7 @@ final class SharedClient {
 
   private void told(List<RaftEntry<String>> changes, long revision) {
     long after = swarm.told(machine.name());
-    Map<String, String> last = new TreeMap<>(); // of a key that changes twice at one entry
+    Map<String, String> last = new TreeMap<>(); // one entry may change a key twice
     changes.forEach(
         entry -> last.put("%020d %s".formatted(entry.revision(), entry.key()), entry.value() + ""));
     List<String> told = new ArrayList<>();

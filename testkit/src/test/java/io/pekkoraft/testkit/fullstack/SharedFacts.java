@@ -25,24 +25,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group with {@link Structures} has done, entry by entry, as the first member has it that
- * applies each; and whether that is what clients are told. Keys are compared before and after each
- * entry, so what those are told who watch is held against something else than what the group
- * remembers for them.
+ * Records how {@link Structures} changes with each entry, and checks the clients' observations against that record. The first member to apply an entry supplies its state. Changes are found by comparing the keys before and after each entry, so the check of watches is independent of the group's own change history.
  */
 final class SharedFacts {
-  /** Of somebody who has a permit, or waits for one. */
+  /** Identifies an owner that holds a permit or waits for one. */
   private record Claim(String lock, long session, String owner) {}
 
   /**
-   * @param place the entry by which it came
-   * @param token 0 while it waits
+   * @param place the index of the entry that requested the permit
+   * @param token the fencing token, or 0 while the owner waits
    */
-  private record Stand(long place, long token) {}
+  private record ClaimState(long place, long token) {}
 
   private final VirtualWorld world;
 
-  /** The last entry that any member had applied, by when that was news. */
+  /** The highest index applied by any member, keyed by the time at which it was reached. */
   private final NavigableMap<Long, Long> applied = new TreeMap<>();
 
   private final Map<Long, byte[]> answers = new HashMap<>();
@@ -52,23 +49,23 @@ final class SharedFacts {
   private Map<String, Item> present = new TreeMap<>();
   private final Map<String, NavigableMap<Long, Item>> versions = new TreeMap<>();
 
-  /** By revision: what keys had after it that it changed. */
+  /** The new values of the keys that each revision changed. */
   private final NavigableMap<Long, Map<String, Item>> changes = new TreeMap<>();
 
-  private final Map<Claim, Stand> claims = new HashMap<>();
+  private final Map<Claim, ClaimState> claims = new HashMap<>();
 
   private final Map<String, Long> lastTokens = new HashMap<>();
 
-  /** What clients believe to have, by what it is and its token: whether they still do. */
-  private final Map<String, BooleanSupplier> belongings = new HashMap<>();
+  /** Tells whether a client still believes that it holds a lock or key. Keyed by name and token. */
+  private final Map<String, BooleanSupplier> holdings = new HashMap<>();
 
-  /** Keys of whose owners nobody can say whether they have them. */
+  /** Ephemeral keys whose registration had an unknown outcome. */
   private final Map<String, BooleanSupplier> doubtful = new HashMap<>();
 
   private final StateSafety<Object> states = new StateSafety<>(this::violated);
   private final ClientSafety<Object> clients = new ClientSafety<>(this::violated);
 
-  /** The numbers of the commands of which anything is known; each is proposed once. */
+  /** The ids of the commands seen so far. Each counts as proposed once. */
   private final Set<Long> known = new HashSet<>();
 
   private final Set<Long> failed = new HashSet<>();
@@ -87,14 +84,13 @@ final class SharedFacts {
     }
   }
 
-  // --- what members do
+  // --- events from state machines
 
   /**
-   * A member's state machine has done something at an entry: a command, a timer, the end of a
-   * session.
+   * Called after a state machine has handled a command, a timer or the end of a session.
    *
    * @param by the state machine
-   * @param asked of a command for a lock
+   * @param asked the command if it acquires a lock, otherwise null
    */
   void applied(
       Object by, long at, long session, Structures state, Command.@Nullable Acquire asked) {
@@ -107,7 +103,7 @@ final class SharedFacts {
       return;
     }
     if (asked != null) {
-      claims.putIfAbsent(new Claim(asked.name(), session, asked.owner()), new Stand(at, 0));
+      claims.putIfAbsent(new Claim(asked.name(), session, asked.owner()), new ClaimState(at, 0));
     }
     if (ask(state, Query.Kind.CHANGED, "", "", 0).numbers().get(0) == at) {
       lookAtKeys(at, state);
@@ -156,7 +152,7 @@ final class SharedFacts {
         changes.computeIfAbsent(at, any -> new TreeMap<>()).put(key, item);
         versions.computeIfAbsent(key, any -> new TreeMap<>()).put(at, item);
         if (old != null) {
-          over(key, old.revision());
+          checkReleased(key, old.revision());
         }
       }
     }
@@ -166,13 +162,13 @@ final class SharedFacts {
     Map<String, Long> lastHeld = new HashMap<>();
     Map<String, Long> firstWaiting = new HashMap<>();
     Map<String, TreeSet<Long>> newTokens = new HashMap<>();
-    for (Map.Entry<Claim, Stand> one : List.copyOf(claims.entrySet())) {
+    for (Map.Entry<Claim, ClaimState> one : List.copyOf(claims.entrySet())) {
       Claim claim = one.getKey();
-      Stand before = one.getValue();
+      ClaimState before = one.getValue();
       Answer now = ask(state, Query.Kind.LOCK, claim.lock(), claim.owner(), claim.session());
       long token = now.numbers().get(0);
       if (before.token() != 0 && before.token() != token) {
-        over(claim.lock(), before.token());
+        checkReleased(claim.lock(), before.token());
       }
       if (now.status() == Status.FREE) {
         claims.remove(claim);
@@ -181,7 +177,7 @@ final class SharedFacts {
       } else {
         lastHeld.merge(claim.lock(), before.place(), Math::max);
         if (before.token() != token) {
-          claims.put(claim, new Stand(before.place(), token));
+          claims.put(claim, new ClaimState(before.place(), token));
           newTokens.computeIfAbsent(claim.lock(), any -> new TreeSet<>()).add(token);
         }
       }
@@ -200,10 +196,10 @@ final class SharedFacts {
                 lock + ": " + claims));
   }
 
-  // --- what clients have
+  // --- locks and keys held by clients
 
-  private void over(String what, long token) {
-    BooleanSupplier held = belongings.remove(what + " " + token);
+  private void checkReleased(String what, long token) {
+    BooleanSupplier held = holdings.remove(what + " " + token);
     check(
         held == null || !held.getAsBoolean(),
         "what is free for others is nobody's",
@@ -211,54 +207,54 @@ final class SharedFacts {
   }
 
   /**
-   * A client has been given something.
+   * Called when a client has acquired a lock or an ephemeral key.
    *
-   * @param what a lock, or a key with its map
-   * @param held whether it still thinks so
+   * @param what the lock's name, or the key prefixed with its map
+   * @param held whether the client still believes that it is the holder
    */
   void given(String what, long token, BooleanSupplier held) {
     Item item = present.get(what);
     boolean isThere =
         (item != null && item.revision() == token)
-            || claims.values().stream().anyMatch(stand -> stand.token() == token);
+            || claims.values().stream().anyMatch(claimState -> claimState.token() == token);
     check(
         isThere || !held.getAsBoolean(),
         "what is free for others is nobody's",
         what + " " + token + " was over when its owner was told of it");
     if (isThere) {
-      belongings.put(what + " " + token, held);
+      holdings.put(what + " " + token, held);
     }
   }
 
   /**
-   * A client does not know whether it was given a key.
+   * Called when the registration of an ephemeral key has an unknown outcome.
    *
-   * @param ownerRuns whether its process is still there, with which the key ends
+   * @param ownerRuns whether the client's process is still running, so that the key may exist
    */
   void mayHave(String key, BooleanSupplier ownerRuns) {
     doubtful.put(key, ownerRuns);
   }
 
-  /** What nobody has any more, and is not free yet. */
+  /** Returns leaked locks and keys: the group still lists them, but no client holds them. */
   List<String> forgotten(String prefix) {
     List<String> all = new ArrayList<>();
     claims.forEach(
-        (claim, stand) -> {
-          if (stand.token() != 0) {
-            all.add(claim.lock() + " " + stand.token());
+        (claim, claimState) -> {
+          if (claimState.token() != 0) {
+            all.add(claim.lock() + " " + claimState.token());
           }
         });
     present.values().stream()
         .filter(item -> item.key().startsWith(prefix))
         .filter(item -> !doubtful.getOrDefault(item.key(), () -> false).getAsBoolean())
         .forEach(item -> all.add(item.key() + " " + item.revision()));
-    all.removeIf(what -> belongings.getOrDefault(what, () -> false).getAsBoolean());
+    all.removeIf(what -> holdings.getOrDefault(what, () -> false).getAsBoolean());
     return all;
   }
 
-  // --- what clients are told
+  // --- replies to clients
 
-  /** The last entry that a read has to see. */
+  /** Returns the lowest index at which a read that starts now may be answered. */
   long mustSee(ReadConsistency consistency) {
     if (consistency instanceof ReadConsistency.NotBefore bound) {
       return bound.index();
@@ -271,7 +267,7 @@ final class SharedFacts {
     return last == null ? 0 : last.getValue();
   }
 
-  /** A read has shown this at an index. */
+  /** Checks the result of a read that was answered at index {@code at}. */
   void shown(String read, long mustSee, long at, String key, @Nullable String value) {
     clients.readAnswered(read, at, mustSee);
     String was = valueAt(key, at);
@@ -281,7 +277,7 @@ final class SharedFacts {
         read + " at " + at + ": " + value + " instead of " + was);
   }
 
-  /** All keys that begin so, as they were at an index. */
+  /** Returns the keys with a prefix, and their values at an index. */
   Map<String, String> valuesAt(String prefix, long at) {
     Map<String, String> values = new TreeMap<>();
     for (String key : versions.keySet()) {
@@ -303,7 +299,7 @@ final class SharedFacts {
     return value == null ? null : new String(value, UTF_8);
   }
 
-  /** What happened behind one revision, up to another one: {@code revision key=value}. */
+  /** Returns the changes in the range (after, until], each as {@code revision key=value}. */
   List<String> changes(String prefix, long after, long until) {
     List<String> all = new ArrayList<>();
     changes

@@ -13,8 +13,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * An application's state machine that has {@link Structures}, and counts commands of its own. Tells
- * what it does.
+ * A state machine that embeds {@link Structures}, and counts all other commands. It reports each step to {@link SharedFacts}.
  */
 final class SharedMachine implements StateMachine {
   private final SharedFacts facts;

@@ -36,10 +36,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One random run of processes that share maps, locks and the rest: three members, a fourth that
- * joins in every other run, and then takes the place of another one, and a process without a
- * member. All of them ask all the time, under faults that befall clients as members; then all is
- * calm, and nothing may be left of what nobody has any more.
+ * One random run of five processes that share maps, locks and other structures. Three are members, and two are remote clients. With an even seed, one of those two joins the group instead, and replaces a member. All processes send requests continuously under faults. After the faults, no lock or ephemeral key may remain without an owner.
  */
 final class SharedSwarm {
   static final Duration TIME_TO_LIVE = Duration.ofMillis(1_500);
@@ -51,7 +48,7 @@ final class SharedSwarm {
   private static final long OPERATOR_NANOS = 900_000_000;
   private static final String JOINING = "d";
 
-  /** Logs are cut often. */
+  /** Settings under which logs are compacted often. */
   private static final NodeSettings SETTINGS =
       new NodeSettings(
           Duration.ofMillis(50),
@@ -74,9 +71,9 @@ final class SharedSwarm {
       """;
 
   /**
-   * How a run went; that it returned says that all was as it must be.
+   * The statistics of a run that violated no invariant.
    *
-   * @param counts what was asked, and whether it was answered
+   * @param counts the number of answered and unanswered requests of each kind
    */
   record Result(
       long steps, long traceHash, Map<String, Long> counts, Map<String, Integer> faults) {}
@@ -119,7 +116,7 @@ final class SharedSwarm {
     cluster.names().forEach(cluster::start);
     cluster.world().schedule(OPERATOR_NANOS, this::operate);
     Map<String, Integer> faults = cluster.faults(FAULTS);
-    if (isMember(JOINING)) { // the operator may have had no leader to tell so far
+    if (isMember(JOINING)) { // there may have been no leader to accept the change yet
       cluster.await(JOINING + " is a member", SOON, () -> counts.getOrDefault("Changed", 0L) > 0);
     }
     hasOperator = false;
@@ -138,7 +135,7 @@ final class SharedSwarm {
     return new Result(cluster.world().steps(), cluster.world().traceHash(), counts, faults);
   }
 
-  /** Those processes whose member the group still has, and those that never had one. */
+  /** Returns all processes except those whose member was removed. */
   private List<String> users() {
     return cluster.names().stream().filter(name -> !removed.contains(name)).toList();
   }
@@ -158,7 +155,7 @@ final class SharedSwarm {
     }
   }
 
-  // --- what processes start
+  // --- starting processes
 
   private static String address(String name) {
     return "pekko://application@" + name + ":2551";
@@ -226,7 +223,7 @@ final class SharedSwarm {
         new AddressBook(addresses));
   }
 
-  // --- what operators do
+  // --- leadership transfers and membership changes
 
   private void operate() {
     if (!hasOperator) {
@@ -254,7 +251,7 @@ final class SharedSwarm {
     cluster.world().schedule(OPERATOR_NANOS, this::operate);
   }
 
-  /** First the new one joins; then it is the only one that stays beside two others. */
+  /** Takes the next step of the replacement: adds the new voter, or removes an old one. */
   private void change(RaftGroup group, RaftStatus status) {
     Configuration now = status.configuration();
     NodeId joining = NodeId.of(JOINING);
@@ -274,13 +271,13 @@ final class SharedSwarm {
             .thenAccept(outcome -> count(outcome.getClass().getSimpleName()));
   }
 
-  // --- what clients have in common
+  // --- state shared by the clients
 
   SharedFacts facts() {
     return facts;
   }
 
-  /** Whether they are to go on. */
+  /** Returns whether the clients should keep sending requests. */
   boolean isBusy() {
     return isBusy;
   }
@@ -289,7 +286,7 @@ final class SharedSwarm {
     return ++lastId;
   }
 
-  /** One of a few that others use too. */
+  /** Returns an id that changes slowly, so that several clients use the same one. */
   long sharedId() {
     return 1_000_000 + lastId / 50;
   }
@@ -304,7 +301,7 @@ final class SharedSwarm {
     }
   }
 
-  /** Up to where a machine's processes were told what has changed. */
+  /** Returns the last revision that a watch on this machine has received. */
   long told(String machine) {
     return told.getOrDefault(machine, 0L);
   }

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Clients without a member, and maps, locks and the rest, whatever goes wrong at random. {@code
- * -Draft.shared.seeds=N} runs N seeds, {@code -Draft.seed.first=S} from S on.
+ * Runs remote clients and the replicated structures under random faults. {@code -Draft.shared.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @ExtendWith(QuietLog.class)
 class SharedSwarmTest {
@@ -27,7 +26,7 @@ class SharedSwarmTest {
 
   @Test
   @Tag("sweep")
-  void what_is_shared_is_as_promised_whatever_goes_wrong() {
+  void the_structures_keep_their_guarantees_under_random_faults() {
     Map<String, Long> counts = new TreeMap<>();
     Map<String, Integer> faults = new TreeMap<>();
     long steps = 0;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that take long: commands wait for some of them, not for all. */
+/** A backlog of slow reads must not starve commands. */
 class SlowQueryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -21,7 +21,7 @@ import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What no honest member says, and no client is told, is said here, and named. */
+/** Each test forges invalid messages or results, and expects the matching invariant to be reported. */
 class SpokenChecksTest {
   private static final long SENT = 77;
   private static final byte[] COMMAND = {7};
@@ -34,7 +34,7 @@ class SpokenChecksTest {
     return new Heartbeat(term, 0, SENT, PeerMessage.NO_TRANSFER);
   }
 
-  /** Of everything from index 1 on. */
+  /** Returns an append that starts at index 1. */
   private static AppendEntries append(long term, List<LogEntry> entries) {
     return append(term, new EntrySlice(LogPosition.ZERO, 0, entries));
   }
@@ -43,7 +43,7 @@ class SpokenChecksTest {
     return new AppendEntries(term, slice, 0, SENT, PeerMessage.NO_TRANSFER);
   }
 
-  /** The entry behind {@link ForgedGroup#LOG}. */
+  /** Returns the entry that follows {@link ForgedGroup#LOG}. */
   private static EntrySlice fifth(int term) {
     LogEntry last = LOG.get(3);
     return new EntrySlice(last.position(), last.hash(), log(0, 1, 1, 1, 1, term).subList(4, 5));
@@ -53,7 +53,7 @@ class SpokenChecksTest {
     return new AppendReply(2, SENT, true, 0, index, 0);
   }
 
-  /** a leads term 2 with four entries. */
+  /** Makes member a the leader of term 2, with four entries. */
   private void aLeads() {
     group.stores("a", batch(1, 0, LOG), vote(2, "a"));
     group.says("a", "b", heartbeat(2));
@@ -63,7 +63,7 @@ class SpokenChecksTest {
   // --- leaders and votes
 
   @Test
-  void two_lead_in_a_term() {
+  void two_leaders_in_one_term_are_detected() {
     aLeads();
     group.stores("b", batch(1, 0, LOG), vote(2, "b"));
     group.says("b", "a", heartbeat(2));
@@ -71,7 +71,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_member_that_has_lost_its_log_and_speaks() {
+  void a_message_from_a_member_that_lost_its_log_is_detected() {
     aLeads();
     group.checks.lost(group.machine("a"), "its files are gone");
     group.says("a", "b", heartbeat(2));
@@ -79,7 +79,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_leader_that_takes_back_what_it_sent_in_its_term() {
+  void a_leader_that_overwrites_its_own_entry_is_detected() {
     aLeads();
     group.says("a", "b", append(2, fifth(1)));
     group.says("a", "c", append(2, fifth(2)));
@@ -87,7 +87,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_leader_without_what_is_committed() {
+  void a_leader_that_lacks_committed_entries_is_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG));
     group.checks.committed(group.machine("a"), 4);
@@ -97,7 +97,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_leader_without_what_a_client_was_told() {
+  void a_leader_that_lacks_a_confirmed_command_is_detected() {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG));
     group.protocol.acknowledged(group.machine("a"), 4);
@@ -107,14 +107,14 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_grant_that_is_on_no_disk() {
+  void a_granted_vote_that_is_not_durable_is_detected() {
     group.stores("b", vote(2, "c"));
     group.says("b", "a", new VoteReply(2, VoteVerdict.GRANT));
     group.expect("I11 a vote that is granted is durable");
   }
 
   @Test
-  void a_leader_whose_own_vote_is_on_no_disk() {
+  void a_leader_whose_own_vote_is_not_durable_is_detected() {
     group.stores("a", batch(2, 0, LOG));
     group.says("a", "b", heartbeat(2));
     group.expect("I12 a leader's own vote is durable");
@@ -123,7 +123,7 @@ class SpokenChecksTest {
   // --- answers
 
   @Test
-  void an_acknowledgement_that_is_on_no_disk() {
+  void an_acknowledgement_of_unflushed_entries_is_detected() {
     aLeads();
     group.stores("b", batch(2, 0, LOG.subList(0, 2)));
     group.says("a", "b", append(2, LOG));
@@ -132,7 +132,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void an_acknowledgement_by_whom_has_another_entry_there() {
+  void an_acknowledgement_despite_a_conflicting_entry_is_detected() {
     aLeads();
     group.stores("b", batch(2, 0, log(9, 2, 2, 2, 2)));
     group.says("a", "b", append(2, LOG));
@@ -141,13 +141,13 @@ class SpokenChecksTest {
   }
 
   @Test
-  void an_installed_snapshot_that_is_on_no_disk() {
+  void an_acknowledgement_of_an_unflushed_snapshot_is_detected() {
     group.says("b", "a", new InstallSnapshotReply(2, SENT, 4, 16, true));
     group.expect("I13 what is acknowledged is durable");
   }
 
   @Test
-  void an_acknowledgement_of_more_than_was_sent() {
+  void an_acknowledgement_of_more_than_was_sent_is_detected() {
     aLeads();
     group.stores("b", batch(2, 0, LOG));
     group.says("a", "b", append(2, LOG.subList(0, 3)));
@@ -156,14 +156,14 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_part_of_a_snapshot_that_is_asked_for_again() {
+  void a_snapshot_transfer_that_loses_progress_is_detected() {
     group.says("b", "a", new InstallSnapshotReply(2, SENT, 4, 8, false));
     group.says("b", "a", new InstallSnapshotReply(2, SENT, 4, 4, false));
     group.expect("L6 what is stored of a snapshot stays");
   }
 
   @Test
-  void two_boot_ids_of_one_start() {
+  void two_boot_ids_in_one_process_are_detected() {
     group.stores("a", vote(2, "a"));
     group.says("a", 1, "b", heartbeat(2));
     group.says("a", 2, "b", heartbeat(2));
@@ -171,20 +171,20 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_message_that_changes_on_its_way() {
+  void a_message_that_changes_in_transit_is_detected() {
     Flight sent = group.flight("a", 1, "b", heartbeat(2));
     group.messages.arrived(sent, group.flight("a", 1, "b", heartbeat(3)).message());
     group.expect("what arrives is what was sent");
   }
 
-  // --- what is applied, and what clients are told
+  // --- state machines and replies to clients
 
   private void applies(String name, long index, byte[] result, long chain) {
     group.history.applied(group.machine(name), index, COMMAND, result, chain);
   }
 
   @Test
-  void two_members_that_differ() {
+  void diverged_states_are_detected() {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     applies("b", 1, RESULT, 6);
@@ -192,7 +192,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_member_that_applies_what_others_left_out() {
+  void a_command_that_only_some_members_apply_is_detected() {
     group.history.proposed(COMMAND);
     group.history.proposed(COMMAND);
     applies("a", 2, RESULT, 5);
@@ -201,7 +201,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_snapshot_of_another_state() {
+  void a_snapshot_with_the_wrong_state_is_detected() {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     group.history.restored(group.machine("b"), 1, 6);
@@ -209,7 +209,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_command_that_is_applied_again() {
+  void a_command_that_is_applied_twice_is_detected() {
     group.history.proposed(COMMAND);
     CheckedStateMachine machine =
         new CheckedStateMachine(new RegisterMachine(), group.machine("a"), group.history);
@@ -219,14 +219,14 @@ class SpokenChecksTest {
   }
 
   @Test
-  void an_answer_that_is_not_committed() {
+  void a_reply_to_an_uncommitted_command_is_detected() {
     group.history.proposed(COMMAND);
     group.history.answered(COMMAND, new Outcome.Committed(1, RESULT));
     group.expect("I17 what is acknowledged is committed");
   }
 
   @Test
-  void an_answer_with_another_result() {
+  void a_reply_with_the_wrong_result_is_detected() {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     group.history.answered(COMMAND, new Outcome.Committed(1, OTHER_RESULT));
@@ -234,13 +234,13 @@ class SpokenChecksTest {
   }
 
   @Test
-  void a_command_that_nobody_proposed() {
+  void a_command_that_nobody_proposed_is_detected() {
     applies("a", 1, RESULT, 5);
     group.expect("I19 every command was proposed");
   }
 
   @Test
-  void a_command_that_failed_for_certain_and_is_applied() {
+  void an_applied_command_that_is_reported_as_not_done_is_detected() {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     group.history.answered(COMMAND, new Outcome.NoLeader("forged"));

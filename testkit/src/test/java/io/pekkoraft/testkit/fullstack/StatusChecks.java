@@ -14,17 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every member now and then what it thinks of itself. Within one start its term and its commit
- * index never fall, and it knows how far its state machine is (I8); what it says is committed is on
- * a majority's disks (I7); one that has failed knows why, and takes no part any more (I28).
+ * Polls and checks the status of every member. Between restarts, the term and the commit index never decrease, and the applied index is current (I8). Committed entries are on the disks of a majority (I7). A failed member reports a cause, and takes no further part in the group (I28).
  */
 final class StatusChecks {
   private static final long GAP_NANOS = 200_000_000;
 
-  /** So begins the reason of a status that no actor has given. */
+  /** The prefix of the reason when the member's actor did not answer the status request. */
   private static final String SILENT = "this member's actor does not answer";
 
-  /** So ends the reason of a member one of whose actors has ended without a word. */
+  /** The suffix of the reason when a child actor stopped without reporting a cause. */
   private static final String UNTOLD = " has stopped";
 
   /** One run of a member, from its start to its end. */
@@ -45,12 +43,12 @@ final class StatusChecks {
     this.world = cluster.world();
   }
 
-  /** How many answers there were. */
+  /** Returns the number of statuses checked. */
   long count() {
     return count;
   }
 
-  /** What a member has said last since it was started; null if it has said nothing. */
+  /** Returns a member's latest status since its start, or null if there is none. */
   @Nullable RaftStatus last(String name) {
     return cluster.isRunning(name) ? last.get(cluster.group(name)) : null;
   }
@@ -68,19 +66,18 @@ final class StatusChecks {
         group.status().thenAccept(status -> answered(name, group, applied, status));
       }
     }
-    // One disk a time: reading it costs more than all the rest.
+    // Check only one disk per round, because that is the most expensive check.
     List<String> names = cluster.names();
     cluster.disks().look(cluster.machine(names.get(round++ % names.size())));
     world.schedule(GAP_NANOS, this::next);
   }
 
   /**
-   * @param applied how far the state machine was when the member was asked; it told the member
-   *     before
+   * @param applied the state machine's applied index when the status was requested, which the member must already know
    */
   void answered(String name, RaftGroup group, long applied, RaftStatus now) {
     if (now.reason().startsWith(SILENT)) {
-      return; // what was known before, not what is
+      return; // this status is stale
     }
     count++;
     Run run = new Run(name, group);
@@ -122,8 +119,7 @@ final class StatusChecks {
   }
 
   /**
-   * Whether a message tells the result of an entry that was committed before the member failed:
-   * that is true whatever became of its storage, and its state machine may still be on the way.
+   * Returns whether a message only carries results of entries that were committed before the member failed. A lagging state machine may still send those, and they remain valid.
    */
   static boolean isKnownResult(PeerMessage message, @Nullable RaftStatus failed) {
     return failed != null

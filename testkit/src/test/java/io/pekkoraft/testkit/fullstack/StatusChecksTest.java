@@ -15,17 +15,17 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What no honest member thinks of itself is said of a real one, and named. */
+/** Forges invalid statuses of a real member, and expects the matching invariant to be reported. */
 @ExtendWith(QuietLog.class)
 class StatusChecksTest {
   private static final String ALONE = "a";
 
   private final FullStackCluster cluster = FullStackCluster.of(1, 1, RegisterMachine::new);
   private final StatusChecks checks = new StatusChecks(cluster);
-  private final RaftStatus honest = honest(cluster);
+  private final RaftStatus valid = valid(cluster);
 
-  /** Of a member that leads and has committed its first entry. */
-  private static RaftStatus honest(FullStackCluster cluster) {
+  /** Returns the status of a leader that has committed its first entry. */
+  private static RaftStatus valid(FullStackCluster cluster) {
     CompletableFuture<RaftStatus> answer =
         cluster.group(cluster.awaitLeader()).status().toCompletableFuture();
     cluster.await("an answer", Duration.ofSeconds(1), answer::isDone);
@@ -35,39 +35,39 @@ class StatusChecksTest {
   private RaftStatus status(
       Role role, long term, long commit, long applied, long durable, long last, String reason) {
     return new RaftStatus(
-        honest.group(),
-        honest.node(),
+        valid.group(),
+        valid.node(),
         role,
         term,
-        honest.leader(),
+        valid.leader(),
         commit,
         applied,
         durable,
         last,
-        honest.firstIndex(),
-        honest.snapshotIndex(),
-        honest.configuration(),
+        valid.firstIndex(),
+        valid.snapshotIndex(),
+        valid.configuration(),
         reason);
   }
 
-  /** The honest one with this role and term. */
+  /** Returns the valid status with another role, term and reason. */
   private RaftStatus as(Role role, long term, String reason) {
     return status(
         role,
         term,
-        honest.commitIndex(),
-        honest.appliedIndex(),
-        honest.durableIndex(),
-        honest.lastIndex(),
+        valid.commitIndex(),
+        valid.appliedIndex(),
+        valid.durableIndex(),
+        valid.lastIndex(),
         reason);
   }
 
-  /** The honest one with these indexes. */
+  /** Returns the valid status with other indexes. */
   private RaftStatus at(long commit, long applied, long durable, long last) {
-    return status(honest.role(), honest.term(), commit, applied, durable, last, honest.reason());
+    return status(valid.role(), valid.term(), commit, applied, durable, last, valid.reason());
   }
 
-  private void says(RaftStatus status) {
+  private void report(RaftStatus status) {
     checks.answered(ALONE, cluster.group(ALONE), 0, status);
   }
 
@@ -84,78 +84,78 @@ class StatusChecksTest {
   }
 
   @Test
-  void an_honest_status_breaks_nothing() {
-    says(honest);
-    says(honest);
+  void a_valid_status_violates_no_invariant() {
+    report(valid);
+    report(valid);
     assertThatCode(cluster.world()::check).doesNotThrowAnyException();
   }
 
   @Test
-  void a_term_that_falls() {
-    says(honest);
-    says(as(Role.FOLLOWER, honest.term() - 1, ""));
+  void a_decreasing_term_is_detected() {
+    report(valid);
+    report(as(Role.FOLLOWER, valid.term() - 1, ""));
     expect("I9 the term never falls");
   }
 
   @Test
-  void a_commit_index_that_falls() {
-    says(honest);
-    says(at(0, 0, honest.durableIndex(), honest.lastIndex()));
+  void a_decreasing_commit_index_is_detected() {
+    report(valid);
+    report(at(0, 0, valid.durableIndex(), valid.lastIndex()));
     expect("I8 commit never falls");
   }
 
   @Test
-  void more_applied_than_committed() {
-    says(at(0, honest.appliedIndex(), honest.durableIndex(), honest.lastIndex()));
+  void an_applied_index_above_the_commit_index_is_detected() {
+    report(at(0, valid.appliedIndex(), valid.durableIndex(), valid.lastIndex()));
     expect("I8 snapshot <= applied <= commit <= last");
   }
 
   @Test
-  void more_committed_than_there_is() {
-    says(at(honest.commitIndex(), honest.appliedIndex(), 0, honest.commitIndex() - 1));
+  void a_commit_index_above_the_last_index_is_detected() {
+    report(at(valid.commitIndex(), valid.appliedIndex(), 0, valid.commitIndex() - 1));
     expect("I8 snapshot <= applied <= commit <= last");
   }
 
   @Test
-  void more_durable_than_there_is() {
-    long last = honest.lastIndex();
-    says(at(honest.commitIndex(), honest.appliedIndex(), last + 1, last));
+  void a_durable_index_above_the_last_index_is_detected() {
+    long last = valid.lastIndex();
+    report(at(valid.commitIndex(), valid.appliedIndex(), last + 1, last));
     expect("I8 durable at most what is there");
   }
 
   @Test
-  void less_applied_than_the_state_machine_says() {
-    checks.answered(ALONE, cluster.group(ALONE), honest.appliedIndex() + 1, honest);
+  void a_stale_applied_index_is_detected() {
+    checks.answered(ALONE, cluster.group(ALONE), valid.appliedIndex() + 1, valid);
     expect("I8 what is applied is known");
   }
 
   @Test
-  void a_failure_that_nobody_knows_the_reason_of() {
-    says(as(Role.FAILED, honest.term(), "its journal has stopped"));
+  void a_failure_without_a_cause_is_detected() {
+    report(as(Role.FAILED, valid.term(), "its journal has stopped"));
     expect("I28 a failed member knows why");
   }
 
   @Test
-  void a_member_that_has_failed_and_takes_part_again() {
-    says(as(Role.FAILED, honest.term(), "its disk"));
-    says(honest);
+  void a_failed_member_that_resumes_is_detected() {
+    report(as(Role.FAILED, valid.term(), "its disk"));
+    report(valid);
     expect("I28 a failed member stays so");
   }
 
   @Test
-  void a_member_that_has_failed_and_speaks() {
+  void a_message_from_a_failed_member_is_detected() {
     FullStackCluster three = FullStackCluster.of(3, 1, RegisterMachine::new);
     String leader = three.awaitLeader();
     StatusChecks ofThree = new StatusChecks(three);
     ofThree.begin();
-    three.elapse(Duration.ofMillis(50)); // what was asked is answered; more is asked every 200 ms
-    ofThree.answered(leader, three.group(leader), 0, as(Role.FAILED, honest.term(), "its disk"));
+    three.elapse(Duration.ofMillis(50)); // the first poll completes; the next is at 200 ms
+    ofThree.answered(leader, three.group(leader), 0, as(Role.FAILED, valid.term(), "its disk"));
     expect("I28 a failed member says nothing", () -> three.elapse(Duration.ofMillis(120)));
   }
 
   @Test
-  void only_a_result_that_was_committed_before_may_be_told_after_the_failure() {
-    RaftStatus failed = as(Role.FAILED, honest.term(), "its disk");
+  void a_failed_member_may_only_send_results_committed_before_its_failure() {
+    RaftStatus failed = as(Role.FAILED, valid.term(), "its disk");
     assertThat(StatusChecks.isKnownResult(result(failed.commitIndex()), failed)).isTrue();
     assertThat(StatusChecks.isKnownResult(result(failed.commitIndex() + 1), failed)).isFalse();
     ForwardReply unknown = new ForwardReply(1, 1, new Outcome.Indeterminate("its disk"));

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who is on call asks a member why it is as it is. */
+/** Tests {@code why()}, which explains a member's state to an operator. */
 class WhyTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -72,7 +72,7 @@ class WhyTest {
   }
 
   @Test
-  void without_a_leader_each_says_who_refused_whom_its_vote_and_why() {
+  void a_member_without_a_leader_lists_the_refused_votes_and_their_reasons() {
     String leader = cluster.awaitLeader();
     String follower = cluster.others(leader).get(0);
     cluster.elapse(SECOND);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members speak by connections of their own, on the simulated network too. */
+/** Members use their own connections instead of Artery, in the simulated network too. */
 class WiresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -64,7 +64,7 @@ class WiresTest {
   }
 
   @Test
-  void what_is_held_arrives_though_its_connection_is_no_more() {
+  void held_messages_arrive_even_after_their_connection_has_closed() {
     cluster.elapse(Duration.ofSeconds(1));
     world.network().hold(flight -> flight.is(AppendEntries.class));
     cluster.group(leader).propose(new byte[] {1}, TIMEOUT);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the picture of a world shows, against what happened in it. */
+/** Compares the picture of a full-stack run with the events that occurred. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WorldPictureTest {
@@ -31,7 +31,7 @@ class WorldPictureTest {
 
   private final FullStackCluster cluster = FullStackCluster.of(3, 1, RegisterMachine::new);
 
-  /** Rows of messages as the page has them: kind, from, to, sent, step, fate, end, step, flags. */
+  /** Parses the page's message rows: kind, from, to, sent, step, fate, end, step, flags. */
   private static List<long[]> messages(Picture picture) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
@@ -55,7 +55,7 @@ class WorldPictureTest {
   }
 
   @Test
-  void every_message_is_an_arrow_from_its_sender_to_its_receiver_as_long_as_it_took() {
+  void every_message_is_an_arrow_that_shows_its_sender_receiver_and_delay() {
     Picture picture = cluster.world().picture();
     List<Flight> sent = new ArrayList<>();
     cluster.world().network().onSend(sent::add);
@@ -82,7 +82,7 @@ class WorldPictureTest {
   }
 
   @Test
-  void what_is_lost_held_doubled_waits_or_comes_to_the_dead_is_told_apart() {
+  void lost_held_duplicated_queued_and_undeliverable_messages_are_distinguished() {
     String leader = cluster.awaitLeader();
     String follower = cluster.others(leader).get(0);
     Picture picture = cluster.world().picture();
@@ -91,7 +91,7 @@ class WorldPictureTest {
     cluster.elapse(Duration.ofMillis(250));
     assertThat(count(picture, 2, 0)).as("lost").isBetween(2L, 3L);
     cluster.heal();
-    cluster.elapse(Duration.ofSeconds(2)); // until another connection takes the silent one's place
+    cluster.elapse(Duration.ofSeconds(2)); // until the dead connection is replaced
     network.hold(flight -> flight.is(Heartbeat.class) && flight.to().name().equals(follower));
     cluster.elapse(Duration.ofMillis(250));
     assertThat(count(picture, 3, 2)).as("held").isBetween(2L, 3L);
@@ -123,7 +123,7 @@ class WorldPictureTest {
       FullStackPlan.of(3).withFaultsFor(1_000).withClients(2);
 
   @Test
-  void a_run_with_a_recorder_is_the_same_run_and_gives_the_same_bytes_every_time() {
+  void recording_does_not_change_a_run_and_the_picture_is_reproducible() {
     FullStackSwarm.Result plain = FullStackSwarm.run(SMALL, "");
     List<String> pages = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
@@ -134,7 +134,7 @@ class WorldPictureTest {
     assertThat(pages.get(0)).isEqualTo(pages.get(1)).contains("LEADER", "is proposed");
   }
 
-  /** The mistake: its answer depends on how many such machines there are in the JVM. */
+  /** Deliberately faulty: replies depend on a static counter that all instances share. */
   private static final class Careless extends RegisterMachine {
     private static final AtomicInteger ALL = new AtomicInteger();
 
@@ -165,7 +165,7 @@ class WorldPictureTest {
   }
 
   @Test
-  void an_instance_acts_until_one_with_a_later_token_does() {
+  void the_picture_shows_when_an_instance_with_a_later_token_takes_over() {
     Instances instances = Instances.of("one");
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster application =

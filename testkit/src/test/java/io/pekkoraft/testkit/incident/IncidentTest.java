@@ -29,7 +29,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that know nothing of each other's clocks tell one story. */
+/** Merges the flight records of members with unsynchronized clocks into one picture. */
 class IncidentTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
@@ -92,7 +92,7 @@ class IncidentTest {
   }
 
   @Test
-  void a_picture_goes_by_what_was_sent_and_heard_whatever_the_clocks_say() {
+  void records_are_aligned_by_their_messages_regardless_of_clock_offsets() {
     List<FlightRecord> records = records();
     Recording recording = Incident.draw(records);
     assertThat(recording.violation()).isEmpty();
@@ -155,7 +155,7 @@ class IncidentTest {
     return new Decision(atMillis * 1_000_000, role, term, "it becomes " + role);
   }
 
-  /** The values that the field "leader" of a takes, one after the other. */
+  /** Returns the successive values of the field "leader" in the picture of one member. */
   private static List<String> leadersShown(Line... lines) {
     String picture = PAGE.html(Incident.draw(List.of(recordOf(A, lines))));
     return Pattern.compile("[\\[,]0,3,(?:\"(\\w)\"|null)")
@@ -166,7 +166,7 @@ class IncidentTest {
   }
 
   @Test
-  void the_leader_that_a_member_is_shown_with_is_that_of_its_role_and_term() {
+  void the_leader_shown_for_a_member_matches_its_role_and_term() {
     assertThat(
             leadersShown(
                 heartbeat(10, B, 1),
@@ -181,7 +181,7 @@ class IncidentTest {
   }
 
   @Test
-  void what_must_not_be_is_found_in_headers_alone() {
+  void invariant_violations_are_detected_from_message_headers_alone() {
     assertThat(
             violated(
                 recordOf(A, sent(C, "Heartbeat", 3, 0, 1)),

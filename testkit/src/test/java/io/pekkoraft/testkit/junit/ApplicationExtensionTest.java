@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** What JUnit makes of tests on an application's processes, seen from outside. */
+/** Runs application tests through JUnit, and inspects the results. */
 class ApplicationExtensionTest {
   private static final List<ApplicationCluster> GIVEN = new ArrayList<>();
 
@@ -28,7 +28,7 @@ class ApplicationExtensionTest {
   final ApplicationExtension five =
       ApplicationExtension.of(ApplicationTestKit.of(system -> {}).processes(5));
 
-  /** Not a test of the build: its name ends in neither Test nor IT. */
+  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
   static class Story {
     private final List<String> starts = new ArrayList<>();
     final ApplicationTestKit kit =
@@ -56,7 +56,7 @@ class ApplicationExtensionTest {
     }
   }
 
-  /** Not run by JUnit, which does not look into classes that are abstract. */
+  /** Abstract, so that JUnit does not run it. */
   private abstract static class Silent {
     @ApplicationTest
     @SuppressWarnings({"unused", "UnusedMethod"}) // looked up by name
@@ -78,14 +78,14 @@ class ApplicationExtensionTest {
   }
 
   @Test
-  void each_seed_has_an_instance_of_the_class_and_processes_of_its_own_which_end_with_it() {
+  void each_seed_gets_a_new_test_instance_and_new_processes_that_are_stopped_afterwards() {
     assertThat(run("that_passes", "raft.seeds", "3").getTestsSucceededCount()).isEqualTo(3);
     assertThat(GIVEN).hasSize(3).doesNotHaveDuplicates();
     assertThat(GIVEN).noneMatch(cluster -> cluster.isRunning("a"));
   }
 
   @Test
-  void a_failure_names_its_seed_how_to_see_it_again_and_its_picture() throws IOException {
+  void a_failure_reports_its_seed_replay_command_and_picture() throws IOException {
     TestExecutionSummary summary = run("that_fails", "raft.seed", "17");
     assertThat(summary.getTestsFailedCount()).isEqualTo(1);
     Throwable failure = summary.getFailures().get(0).getException();
@@ -99,7 +99,7 @@ class ApplicationExtensionTest {
   }
 
   @Test
-  void what_is_wrong_when_a_test_has_passed_fails_it() {
+  void invariants_are_checked_again_after_the_test_method() {
     Throwable failure =
         run("that_leaves_something_wrong", "raft.seeds", "1").getFailures().get(0).getException();
     assertThat(failure).isInstanceOf(InvariantViolation.class).hasMessageContaining("all is well");
@@ -107,7 +107,7 @@ class ApplicationExtensionTest {
   }
 
   @Test
-  void a_class_that_says_nothing_of_its_application_is_told_what_to_say() throws Exception {
+  void a_class_without_a_kit_is_rejected_with_instructions() throws Exception {
     Method silent = Silent.class.getDeclaredMethod("says_nothing", ApplicationCluster.class);
     assertThatThrownBy(() -> DeclaredKit.ofApplicationTest(silent, Silent.class))
         .isInstanceOf(ExtensionConfigurationException.class)

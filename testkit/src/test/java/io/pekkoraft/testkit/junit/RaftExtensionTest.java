@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/** What JUnit makes of the annotations: how often tests run, and what their failures say. */
+/** Tests how often JUnit runs an annotated test, and what a failure reports. */
 class RaftExtensionTest {
   private static final Set<Long> TERMS_BEGAN_AT = new HashSet<>();
 
@@ -40,14 +40,14 @@ class RaftExtensionTest {
     public void restore(InputStream in) {}
   }
 
-  /** Not run by JUnit, which does not look into classes that are abstract. */
+  /** Abstract, so that JUnit does not run it. */
   private abstract static class Silent {
     @RaftTest
     @SuppressWarnings({"unused", "UnusedMethod"}) // looked up by name
     void says_nothing(Cluster cluster) {}
   }
 
-  /** Takes the failure of a test that has to fail, as JUnit would report it. */
+  /** Intercepts an expected failure, and checks its report. */
   static final class HasToFail implements TestExecutionExceptionHandler {
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
@@ -88,7 +88,7 @@ class RaftExtensionTest {
   }
 
   @Test
-  void a_test_that_says_nothing_of_its_state_machine_is_told_what_to_say() throws Exception {
+  void a_test_without_a_state_machine_is_rejected_with_instructions() throws Exception {
     Method silent = Silent.class.getDeclaredMethod("says_nothing", Cluster.class);
     assertThatThrownBy(() -> DeclaredKit.ofRaftTest(silent, Silent.class))
         .isInstanceOf(ExtensionConfigurationException.class)

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
-/** With which seeds JUnit runs a test, seen from outside. */
+/** Runs a test through JUnit, and checks which seeds are used. */
 class SeedsTest {
 
-  /** Not a test of the build: its name ends in neither Test nor IT. */
+  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
   static class Story {
     static final class Nothing implements StateMachine {
       @Override
@@ -57,14 +57,14 @@ class SeedsTest {
   }
 
   @Test
-  void one_seed_alone_is_run_as_the_command_line_says() {
+  void a_system_property_selects_a_single_seed() {
     TestExecutionSummary summary = run("raft.seed", "17");
     assertThat(summary.getTestsFailedCount()).isEqualTo(1);
     assertThat(summary.getTestsSkippedCount()).isZero();
   }
 
   @Test
-  void a_seed_that_is_no_number_is_refused() {
+  void a_seed_that_is_not_a_number_is_refused() {
     TestExecutionSummary summary = run("raft.seed", "abc");
     assertThat(summary.getTestsStartedCount()).isZero();
     assertThat(messages(summary)).singleElement().asString().contains("-Draft.seed=abc");

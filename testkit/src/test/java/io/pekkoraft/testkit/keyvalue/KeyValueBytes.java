@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to a store of keys and values as commands, and its replies as results. */
+/** Encodes and decodes the requests and replies of the key-value store. */
 public final class KeyValueBytes {
   private static final byte PUT = 1;
   private static final byte GET = 2;
@@ -23,7 +23,7 @@ public final class KeyValueBytes {
 
   private KeyValueBytes() {}
 
-  /** True for what the simulation itself proposes, to see whether anything can be committed. */
+  /** Returns whether this is a no-op, which the simulation proposes to check for progress. */
   public static boolean isNothing(byte[] command) {
     return command.length == 0 || command[0] == 0;
   }

@@ -13,11 +13,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of a {@link KeyValueMachine}, each with one operation at a time: through the log, at any
- * member, tried again elsewhere while it is certain that it was not done, and given up as unknown
- * otherwise. Records what they ask and are told. Runs on the one thread of a simulation.
+ * Simulated clients of a {@link KeyValueMachine} that record their history. Each client sends one operation at a time to a random member. An operation that was certainly not done is retried, and one with an unknown outcome is abandoned. All code runs on the simulation's thread.
  *
- * @param <M> a member
+ * @param <M> the type that identifies a member
  */
 public final class KeyValueClients<M> {
   private static final int MAX_ATTEMPTS = 20;
@@ -25,31 +23,31 @@ public final class KeyValueClients<M> {
   private static final int OPERATIONS_OF_A_KEY = 300;
   private static final int OPEN_OF_A_KEY = 8;
 
-  /** The members, and the time they live in. */
+  /** The clients' access to the members and to virtual time. */
   public interface Group<M> {
     List<M> members();
 
     boolean isRunning(M member);
 
-    /** Does something so much virtual time from now. */
+    /** Schedules a task after a delay in virtual time. */
     void schedule(long nanos, Runnable what);
 
-    /** Asks a member, through the log. */
+    /** Sends a request to a member. */
     void ask(M member, KeyValueRequest request, Duration timeout, Told told);
 
-    /** A client may look at a member's own state now. */
+    /** Optionally reads and checks a key in a member's local state. */
     default void look(M member, String key) {}
   }
 
-  /** How an operation is asked for; a test may do it wrongly. */
+  /** Sends a request. Tests wrap it to inject client bugs. */
   public interface Asker<M> {
     void ask(M member, KeyValueRequest request, Told told);
   }
 
-  /** Hears the end of an attempt. */
+  /** Receives the outcome of an attempt. */
   public interface Told {
     /**
-     * @param reply of what is committed
+     * @param reply the decoded result, or null unless the outcome is committed
      */
     void hears(Outcome outcome, @Nullable KeyValueReply reply);
   }
@@ -66,8 +64,8 @@ public final class KeyValueClients<M> {
   private boolean stopped;
 
   /**
-   * @param asker makes what asks, mostly what it is given, which asks the group
-   * @param mostGapNanos between two operations of a client, about
+   * @param asker wraps the sending of requests; usually the identity
+   * @param mostGapNanos an upper bound on the mean pause between two operations of a client
    */
   public KeyValueClients(
       Group<M> group,
@@ -92,7 +90,7 @@ public final class KeyValueClients<M> {
     }
   }
 
-  /** No new operations. */
+  /** Stops starting new operations. */
   public void stop() {
     stopped = true;
   }
@@ -101,7 +99,7 @@ public final class KeyValueClients<M> {
     return history;
   }
 
-  /** One that runs, if three guesses find one: clients have addresses, not knowledge. */
+  /** Picks a random member. Makes up to three attempts to find one that is running. */
   private M anyMember() {
     M member = guess();
     for (int more = 2; more > 0 && !group.isRunning(member); more--) {
@@ -130,18 +128,18 @@ public final class KeyValueClients<M> {
     return switch (random.nextInt(16)) {
       case 0 -> new KeyValueRequest.Delete(key);
       case 1, 2 -> new KeyValueRequest.Append(key, "+" + ++values);
-      case 3, 4, 5 -> new KeyValueRequest.CompareAndSet(key, perhapsThere(), value());
+      case 3, 4, 5 -> new KeyValueRequest.CompareAndSet(key, recentValueOrNull(), value());
       case 6, 7, 8, 9 -> new KeyValueRequest.Put(key, value());
       default -> new KeyValueRequest.Get(key);
     };
   }
 
-  /** Of its own, so that a read tells which write it saw. */
+  /** Returns a unique value, so that a read reveals which write it saw. */
   private String value() {
     return "v" + ++values;
   }
 
-  private @Nullable String perhapsThere() {
+  private @Nullable String recentValueOrNull() {
     return recent.isEmpty() || random.nextInt(8) == 0
         ? null
         : recent.get(random.nextInt(recent.size()));

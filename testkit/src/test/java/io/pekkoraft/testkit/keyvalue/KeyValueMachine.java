@@ -17,8 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated store of keys and values. Written apart from the specification that it is held
- * against, on purpose.
+ * A replicated key-value store. It deliberately shares no logic with the specification that checks it.
  */
 public class KeyValueMachine implements StateMachine {
   private final TreeMap<String, String> values = new TreeMap<>();
@@ -43,7 +42,6 @@ public class KeyValueMachine implements StateMachine {
     throw new IllegalArgumentException("a read that would write");
   }
 
-  /** Carries a request out. */
   protected KeyValueReply apply(KeyValueRequest request) {
     String key = request.key();
     if (request instanceof Put put) {
@@ -69,22 +67,22 @@ public class KeyValueMachine implements StateMachine {
     hash += hashOf(key, value) - hashOf(key, before);
   }
 
-  /** Added up over all keys, so that a change costs the same however many there are. */
+  /** Hashes one entry. The hashes are summed, so that updating the total takes constant time. */
   private static long hashOf(String key, @Nullable String value) {
     return value == null ? 0 : (key.hashCode() * 31L + value.hashCode()) * 0x9E3779B97F4A7C15L;
   }
 
-  /** Index of the last command that {@link #value} is as new as. */
+  /** Returns the index of the last applied command. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** What this member alone has applied: may be behind the group. */
+  /** Returns this member's local value, which may be stale. */
   public @Nullable String value(String key) {
     return values.get(key);
   }
 
-  /** Equal for equal states after as many commands. */
+  /** Returns a hash of the entries and the applied index. */
   public long stateHash() {
     return hash * 31 + appliedIndex;
   }

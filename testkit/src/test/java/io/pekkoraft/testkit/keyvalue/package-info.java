@@ -1,6 +1,5 @@
 /**
- * A replicated store of keys and values and its busy clients, for random runs whose histories are
- * checked: on simulated roles and on the whole stack alike.
+ * A replicated key-value store and its clients. Both the protocol simulation and the full-stack simulation use them to check linearizability.
  */
 @InternalApi
 @NullMarked

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each mistake of an implementation is caught by the sentence of the contract that it breaks. */
+/** Each bug in a lease implementation is caught by the matching test of {@link LeaseContract}. */
 @Tag("slow")
 class LeaseContractTest {
 
@@ -31,16 +31,16 @@ class LeaseContractTest {
     "REFUSES_ITS_OWNER, its_owner_gets_it_again",
     "CANNOT_BE_HAD_AGAIN, a_lost_lease_can_be_had_again",
   })
-  void a_mistake_is_caught(Fault fault, String sentence) throws Exception {
-    assertThat(broken(fault, LeaseContract.class.getMethod(sentence))).isNotEmpty();
+  void a_mistake_is_caught(Fault fault, String test) throws Exception {
+    assertThat(broken(fault, LeaseContract.class.getMethod(test))).isNotEmpty();
   }
 
-  /** Why the sentence is broken; empty if it is not. */
-  private static String broken(Fault fault, Method sentence) {
+  /** Runs one test of the contract, and returns its failure, or an empty string if it passes. */
+  private static String broken(Fault fault, Method test) {
     try (MemoryLeases leases = new MemoryLeases(fault)) {
       LeaseContract contract = new Contract(leases);
       try {
-        sentence.invoke(contract);
+        test.invoke(contract);
         contract.nobodyWasToldOfALossOutOfOrder();
         return "";
       } catch (ReflectiveOperationException e) {

@@ -23,13 +23,11 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases in memory that keep the contract, unless they are given a fault: the backend is a map, and
- * its clients renew what they hold on a clock's beat. Time is counted by the same beat: a machine
- * that holds up all of it takes no lease from anybody.
+ * In-memory leases that fulfil the contract, unless a {@link Fault} is injected. A periodic tick both advances the clock and renews the leases, so a slow test machine cannot make a lease expire.
  */
 final class MemoryLeases implements LeaseHarness, AutoCloseable {
 
-  /** What an implementation can get wrong. */
+  /** The bugs that can be injected. */
   enum Fault {
     NONE,
     GRANTS_TO_ALL,

@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
-/** An implementation that keeps the contract passes it. */
+/** A correct lease implementation passes all tests of the contract. */
 @Tag("slow")
 class MemoryLeasesTest extends LeaseContract {
   private static final MemoryLeases LEASES = new MemoryLeases(MemoryLeases.Fault.NONE);

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The search and the definition say the same of random small histories. */
+/** Compares the linearizability search with brute force on small random histories. */
 @Tag("slow")
 class AgainstBruteForceTest {
   private static final int HISTORIES = Integer.getInteger("raft.histories", 20_000);
@@ -19,7 +19,7 @@ class AgainstBruteForceTest {
       new BruteForce<>(specification);
 
   @Test
-  void both_say_the_same_of_random_histories() {
+  void search_and_brute_force_agree_on_random_histories() {
     int linearizable = 0;
     int not = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
@@ -51,7 +51,7 @@ class AgainstBruteForceTest {
     assertThat(not).isGreaterThan(HISTORIES / 10);
   }
 
-  /** What is explained is the shortest part that is not linearizable. */
+  /** Asserts that the report covers the shortest prefix that is not linearizable. */
   private void assertShortest(
       int seed, List<ClientOperation<KeyValueRequest, KeyValueReply>> history) {
     for (Object key : history.stream().map(one -> one.input().key()).distinct().toList()) {

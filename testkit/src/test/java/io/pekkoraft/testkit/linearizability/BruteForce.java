@@ -5,8 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Linearizability by its definition: some of the operations of unknown outcome, all of those that
- * returned, in every order that keeps what came before what. Nothing is cut short or remembered.
+ * Checks linearizability directly from its definition, without a cache. It tries every order that respects real time, using all completed operations and any subset of those with an unknown outcome.
  */
 final class BruteForce<S, I, O> {
   private final Specification<S, I, O> specification;

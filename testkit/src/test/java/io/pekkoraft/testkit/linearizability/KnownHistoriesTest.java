@@ -17,24 +17,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Histories of which people know what to think. Numbers are ticks. */
+/** Checks small histories whose verdicts are known. The numbers are call and return times. */
 class KnownHistoriesTest {
   private static final Done DONE = new Done();
   private static final Refused REFUSED = new Refused();
 
-  private static ClientOperation<KeyValueRequest, KeyValueReply> told(
+  private static ClientOperation<KeyValueRequest, KeyValueReply> completed(
       long invoked, long returned, String client, KeyValueRequest request, KeyValueReply reply) {
     return new ClientOperation<>(client, request, Outcome.RETURNED, reply, invoked, returned);
   }
 
   private static ClientOperation<KeyValueRequest, KeyValueReply> put(
       long invoked, long returned, String client, String value) {
-    return told(invoked, returned, client, new Put("x", value), DONE);
+    return completed(invoked, returned, client, new Put("x", value), DONE);
   }
 
   private static ClientOperation<KeyValueRequest, KeyValueReply> get(
       long invoked, long returned, String client, @Nullable String value) {
-    return told(invoked, returned, client, new Get("x"), new Value(value));
+    return completed(invoked, returned, client, new Get("x"), new Value(value));
   }
 
   private static ClientOperation<KeyValueRequest, KeyValueReply> failed(
@@ -68,7 +68,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void nothing_is_linearizable() {
+  void an_empty_history_is_linearizable() {
     good();
   }
 
@@ -93,7 +93,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void a_read_of_nothing_after_a_write_is_noticed() {
+  void a_missing_value_after_a_write_is_noticed() {
     bad(put(1, 2, "c1", "a"), get(3, 4, "c2", null));
   }
 
@@ -101,8 +101,8 @@ class KnownHistoriesTest {
   void a_lost_update_is_noticed() {
     bad(
         put(1, 2, "c1", "0"),
-        told(3, 6, "c1", new Append("x", "+1"), DONE),
-        told(4, 7, "c2", new Append("x", "+2"), DONE),
+        completed(3, 6, "c1", new Append("x", "+1"), DONE),
+        completed(4, 7, "c2", new Append("x", "+2"), DONE),
         get(8, 9, "c1", "0+1"));
   }
 
@@ -110,8 +110,8 @@ class KnownHistoriesTest {
   void two_updates_at_once_happen_in_some_order() {
     good(
         put(1, 2, "c1", "0"),
-        told(3, 6, "c1", new Append("x", "+1"), DONE),
-        told(4, 7, "c2", new Append("x", "+2"), DONE),
+        completed(3, 6, "c1", new Append("x", "+1"), DONE),
+        completed(4, 7, "c2", new Append("x", "+2"), DONE),
         get(8, 9, "c1", "0+2+1"));
   }
 
@@ -126,17 +126,17 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void what_failed_for_certain_and_has_an_effect_later_is_noticed() {
+  void a_failed_write_that_takes_effect_is_noticed() {
     bad(put(1, 2, "c1", "a"), failed(3, 4, "c2", new Put("x", "b")), get(5, 6, "c1", "b"));
   }
 
   @Test
-  void what_failed_for_certain_is_missed_by_nobody() {
+  void a_failed_write_without_effect_is_linearizable() {
     good(put(1, 2, "c1", "a"), failed(3, 4, "c2", new Put("x", "b")), get(5, 6, "c1", "a"));
   }
 
   @Test
-  void what_never_returned_may_take_effect_late_or_never() {
+  void a_write_of_unknown_outcome_may_take_effect_late_or_never() {
     good(
         put(1, 2, "c1", "a"),
         unknown(3, "c2", new Put("x", "b")),
@@ -146,7 +146,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void what_never_returned_takes_effect_only_once() {
+  void a_write_of_unknown_outcome_takes_effect_at_most_once() {
     bad(
         unknown(1, "c2", new Put("x", "b")),
         get(2, 3, "c1", "b"),
@@ -156,7 +156,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void what_never_returned_has_no_effect_before_its_call() {
+  void a_write_of_unknown_outcome_has_no_effect_before_its_call() {
     bad(put(1, 2, "c1", "a"), get(3, 4, "c1", "b"), unknown(5, "c2", new Put("x", "b")));
   }
 
@@ -173,7 +173,7 @@ class KnownHistoriesTest {
 
   @Test
   void a_double_application_is_noticed() {
-    bad(told(1, 2, "c1", new Append("x", "a"), DONE), get(3, 4, "c1", "aa"));
+    bad(completed(1, 2, "c1", new Append("x", "a"), DONE), get(3, 4, "c1", "aa"));
   }
 
   @Test
@@ -183,20 +183,20 @@ class KnownHistoriesTest {
 
   @Test
   void a_swap_that_wrongly_succeeded_is_noticed() {
-    bad(put(1, 2, "c1", "a"), told(3, 4, "c2", new CompareAndSet("x", "b", "c"), DONE));
+    bad(put(1, 2, "c1", "a"), completed(3, 4, "c2", new CompareAndSet("x", "b", "c"), DONE));
     bad(
         put(1, 2, "c1", "a"),
-        told(3, 5, "c1", new CompareAndSet("x", "a", "b"), DONE),
-        told(4, 6, "c2", new CompareAndSet("x", "a", "c"), DONE));
+        completed(3, 5, "c1", new CompareAndSet("x", "a", "b"), DONE),
+        completed(4, 6, "c2", new CompareAndSet("x", "a", "c"), DONE));
   }
 
   @Test
   void a_swap_that_wrongly_failed_is_noticed() {
-    bad(put(1, 2, "c1", "a"), told(3, 4, "c2", new CompareAndSet("x", "a", "c"), REFUSED));
+    bad(put(1, 2, "c1", "a"), completed(3, 4, "c2", new CompareAndSet("x", "a", "c"), REFUSED));
   }
 
   @Test
-  void a_swap_of_unknown_outcome_explains_what_it_can() {
+  void a_swap_of_unknown_outcome_takes_effect_only_if_its_condition_holds() {
     good(
         put(1, 2, "c1", "a"),
         unknown(3, "c2", new CompareAndSet("x", "a", "b")),
@@ -209,13 +209,13 @@ class KnownHistoriesTest {
 
   @Test
   void a_deleted_key_is_gone() {
-    good(put(1, 2, "c1", "a"), told(3, 4, "c1", new Delete("x"), DONE), get(5, 6, "c2", null));
-    bad(put(1, 2, "c1", "a"), told(3, 4, "c1", new Delete("x"), DONE), get(5, 6, "c2", "a"));
+    good(put(1, 2, "c1", "a"), completed(3, 4, "c1", new Delete("x"), DONE), get(5, 6, "c2", null));
+    bad(put(1, 2, "c1", "a"), completed(3, 4, "c1", new Delete("x"), DONE), get(5, 6, "c2", "a"));
   }
 
   @Test
-  void keys_do_not_explain_each_other() {
-    bad(told(1, 2, "c1", new Put("x", "a"), DONE), told(3, 4, "c1", new Get("y"), new Value("a")));
+  void a_write_to_one_key_does_not_explain_a_read_of_another() {
+    bad(completed(1, 2, "c1", new Put("x", "a"), DONE), completed(3, 4, "c1", new Get("y"), new Value("a")));
   }
 
   @Test
@@ -229,7 +229,7 @@ class KnownHistoriesTest {
             put(9, 10, "c1", "new"),
             get(11, 12, "c3", "old"),
             put(13, 14, "c1", "after"),
-            told(15, 16, "c1", new Put("y", "elsewhere"), DONE));
+            completed(15, 16, "c1", new Put("y", "elsewhere"), DONE));
 
     assertThat(((Verdict.NotLinearizable) verdict).explanation())
         .isEqualTo(
@@ -244,7 +244,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void the_explanation_names_what_does_not_explain_it_either() {
+  void the_explanation_also_lists_the_operations_of_unknown_outcome() {
     Verdict verdict =
         verdict(
             unknown(1, "c2", new Put("x", "lost")),
@@ -264,7 +264,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void too_much_to_look_at_is_unknown_and_unknown_is_a_failure() {
+  void exceeding_the_search_limit_gives_an_unknown_verdict_that_counts_as_a_failure() {
     History<KeyValueRequest, KeyValueReply> history = new History<>();
     for (int i = 0; i < 30; i++) {
       history.invoke("c" + i, new Put("x", "v" + i));

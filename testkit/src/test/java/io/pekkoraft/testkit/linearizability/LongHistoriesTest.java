@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Histories as long as those of real loads. */
+/** Tests the checker on histories of realistic length. */
 @Tag("slow")
 class LongHistoriesTest {
 

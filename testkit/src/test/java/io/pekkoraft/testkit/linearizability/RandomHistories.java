@@ -11,8 +11,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of a store that is linearizable, by construction: each operation takes effect at one
- * moment between its call and its return, or never if its outcome is unknown or a failure.
+ * Generates histories that are linearizable by construction. Each operation takes effect at one moment between its call and its return. A failed operation has no effect, and one with an unknown outcome may have none.
  */
 final class RandomHistories {
   private final SplittableRandom random;
@@ -24,12 +23,12 @@ final class RandomHistories {
   }
 
   /**
-   * @param values how many different ones there are; 0 for a new one with every write
-   * @param unknown the part of operations whose outcome nobody knows, of 100
+   * @param values the number of distinct values, or 0 for a new value in every write
+   * @param unknown the percentage of operations with an unknown outcome
    */
   record Shape(int clients, int operations, int keys, int values, int unknown) {}
 
-  /** When a client is called, its operation takes effect, or it is told. */
+  /** A stage of an operation: 0 is the call, 1 the effect, and 2 the return. */
   private record Moment(long time, int client, int stage) {}
 
   private static final class Open {
@@ -137,7 +136,7 @@ final class RandomHistories {
         : random.nextInt(shape.values());
   }
 
-  /** Changes some outputs, so that mostly no order explains them any more. */
+  /** Changes one or two replies at random, which may make the history non-linearizable. */
   List<ClientOperation<KeyValueRequest, KeyValueReply>> damaged(
       List<ClientOperation<KeyValueRequest, KeyValueReply>> history, Shape shape) {
     List<ClientOperation<KeyValueRequest, KeyValueReply>> damaged = new ArrayList<>(history);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page in a real browser; skipped where no Chromium is installed. */
+/** Tests the picture's page in a real browser. Skipped if Chromium is not installed. */
 @Tag("extended")
 @Tag("machine")
 class BrowserTest {
@@ -64,7 +64,7 @@ class BrowserTest {
   }
 
   @Test
-  void it_shows_the_violation_first_and_any_text_as_text() {
+  void the_page_shows_the_violation_and_escapes_markup() {
     assertThat(browser.complaints()).isEmpty();
     assertThat(browser.evaluate("document.documentElement.dataset.error || 'none'"))
         .isEqualTo("none");
@@ -79,7 +79,7 @@ class BrowserTest {
   }
 
   @Test
-  void keys_step_forth_and_back_and_the_panel_follows() {
+  void keys_move_between_steps_and_update_the_panel() {
     browser.press("Home");
     String first = browser.evaluate(STEP);
     assertThat(first).startsWith("Step 1 of");
@@ -99,7 +99,7 @@ class BrowserTest {
   }
 
   @Test
-  void kinds_are_hidden_and_shown_and_searched_for() {
+  void messages_can_be_filtered_and_searched() {
     int one = arrowsOfAll();
     browser.press("h");
     int other = arrowsOfAll();
@@ -114,7 +114,7 @@ class BrowserTest {
   }
 
   @Test
-  void it_draws_in_true_time_in_the_dark_and_with_the_legend_open() {
+  void the_time_scale_dark_theme_and_legend_cause_no_errors() {
     browser.press("t");
     browser.press("0");
     browser.press("c");
@@ -146,9 +146,9 @@ class BrowserTest {
     }
   }
 
-  /** What is on the canvas, not only in the document: a message drawn where it says it is. */
+  /** Checks the canvas rather than the DOM, by moving the pointer across it. */
   @Test
-  void the_pointer_finds_what_is_drawn() {
+  void hovering_over_messages_and_faults_shows_tooltips() {
     browser.press("v");
     String found =
         browser.evaluate(

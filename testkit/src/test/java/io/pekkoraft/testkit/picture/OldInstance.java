@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A run that fails: of two instances of a singleton the older one acts last. */
+/** A failing run, in which an old singleton instance acts after its successor has started. */
 final class OldInstance {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private final Instances sellers = Instances.of("seller");

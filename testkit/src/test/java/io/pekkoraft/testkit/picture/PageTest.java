@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The recording by itself, and the file that is made of it. */
+/** Tests {@link Recording} and the HTML page that is generated from it. */
 class PageTest {
   private static final Kind PING = new Kind("Ping", "ping {n}", "other", false, List.of("n"));
 
@@ -33,7 +33,7 @@ class PageTest {
   }
 
   @Test
-  void only_the_newest_steps_are_kept_and_what_came_before_is_folded_into_the_state() {
+  void old_steps_are_dropped_and_merged_into_the_initial_state() {
     Recording recording = recording(10);
     pings(recording, 10_000);
     assertThat(recording.count()).isEqualTo(20_000);
@@ -43,14 +43,14 @@ class PageTest {
   }
 
   @Test
-  void what_is_kept_beside_the_steps_is_bounded_while_the_run_goes_on() {
+  void the_size_of_a_recording_stays_bounded_during_a_run() {
     Recording recording = recording(10);
     pings(recording, 10_000);
     assertThat(recording.kept()).isLessThan(100);
   }
 
   @Test
-  void a_message_whose_sending_is_forgotten_keeps_its_time() {
+  void a_message_keeps_its_send_time_after_the_sending_step_is_dropped() {
     Recording recording = recording(2);
     recording.step(1, 0, Sort.OWN, "timer", null);
     Message message = recording.sent(1, 0, 0, 1, new @Nullable Object[] {1L});
@@ -68,7 +68,7 @@ class PageTest {
   }
 
   @Test
-  void no_text_can_leave_the_data() {
+  void text_cannot_break_out_of_the_embedded_json() {
     Recording recording = recording(10);
     String evil = "</script><!-- <script>alert('1')</script> & \" \\ \u2028 \n\t\u0000 /* data */";
     recording.step(1, 0, Sort.NOTE, evil, null);
@@ -83,7 +83,7 @@ class PageTest {
   }
 
   @Test
-  void the_file_needs_nothing_from_elsewhere() {
+  void the_page_loads_no_external_resources() {
     String html = page("").html(recording(10));
     assertThat(html).contains("default-src 'none'");
     Pattern reference =

@@ -6,14 +6,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The sources of the test kit: of what it offers, and of what only tests this project. */
+/** Reads the main and test sources of the test kit. */
 public final class KitSources {
   private KitSources() {}
 
   /**
-   * The source of a class.
+   * Returns the source of a class.
    *
-   * @param name its simple name, which may follow the last parts of its package, with slashes
+   * @param name the simple name, optionally with its parent directories, as in {@code engine/Simulator}
    */
   public static String of(String name) throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src"))) {

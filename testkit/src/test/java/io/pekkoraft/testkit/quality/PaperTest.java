@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code docs/internals/paper.md} leads to classes, methods, tests and scenarios that there are.
+ * The classes, methods, tests and scenarios that {@code docs/internals/paper.md} names must exist.
  */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`(\\w+/[\\w-]+)`");
 
   @Test
-  void all_that_is_named_is_there() throws IOException {
+  void every_reference_exists() throws IOException {
     String page = Files.readString(Path.of("../docs/internals/paper.md"));
     Map<String, Path> sources = sources();
     List<String> missing = new ArrayList<>();
@@ -44,7 +44,7 @@ class PaperTest {
     assertThat(missing).isEmpty();
   }
 
-  /** By the names of their classes. */
+  /** Returns the source files, keyed by simple class name. */
   private static Map<String, Path> sources() throws IOException {
     Map<String, Path> sources = new HashMap<>();
     for (String module : List.of("persistence", "node", "testkit")) {

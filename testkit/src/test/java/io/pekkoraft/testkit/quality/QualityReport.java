@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Makes the quality report of the figures that tests have left in all modules. Run by {@code
+ * Builds the quality report from the figures that the tests of all modules have written. Run by {@code
  * bin/quality-report}, without anything else on the class path.
  */
 final class QualityReport {
@@ -27,13 +27,13 @@ final class QualityReport {
       takes as long as one lets it. An empty cell: not measured there.
       """;
 
-  /** Of each part, of each measure, of each column: what it showed. */
+  /** The values, keyed by heading, then measure, then column. */
   private final Map<String, Map<String, Map<String, String>>> parts = new TreeMap<>();
 
   private QualityReport() {}
 
   /**
-   * @param arguments the directory of the project, and what is known of this run, as {@code
+   * @param arguments the project's directory, followed by facts about this run, each as {@code
    *     measure=value}
    */
   public static void main(String[] arguments) throws IOException {
@@ -43,7 +43,7 @@ final class QualityReport {
   }
 
   /**
-   * @param run of this run, for each column that has figures
+   * @param run facts about this run, which are added to each column that has figures
    */
   static String make(Path project, List<String> run) throws IOException {
     QualityReport report = new QualityReport();
@@ -60,7 +60,7 @@ final class QualityReport {
     return report.format();
   }
 
-  /** The figures of all modules, oldest first. */
+  /** Returns the files with figures from all modules, oldest first. */
   private static List<Path> files(Path project, String column) throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> modules = Files.walk(project, 2)) {

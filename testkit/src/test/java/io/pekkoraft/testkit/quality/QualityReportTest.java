@@ -20,7 +20,7 @@ class QualityReportTest {
   }
 
   @Test
-  void figures_of_both_columns_stand_in_one_table() throws IOException {
+  void figures_of_both_columns_appear_in_one_table() throws IOException {
     figures("verify", "Swarm", "seeds = 1,500", "violations = 0");
     figures("soak", "Swarm", "seeds = 50,000");
     String report = QualityReport.make(project, List.of("processors=2"));
@@ -32,7 +32,7 @@ class QualityReportTest {
   }
 
   @Test
-  void a_figure_that_could_not_be_read_again_is_refused() {
+  void a_figure_that_could_not_be_parsed_is_refused() {
     QualityFigures figures = QualityFigures.of("Swarm");
     assertThatThrownBy(() -> figures.add("a=b", 1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> figures.add("a", "b\nc")).isInstanceOf(IllegalArgumentException.class);

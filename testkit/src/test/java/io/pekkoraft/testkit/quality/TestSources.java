@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The tests that there are, for tables that name them. */
+/** Lists the project's test classes, so that references to them can be checked. */
 public final class TestSources {
   private static final String ENDING = ".java";
 
   private TestSources() {}
 
-  /** Names of classes in the test sources of all modules, without packages. */
+  /** Returns the simple names of the classes in the test sources of all modules. */
   public static Set<String> names() throws IOException {
     Set<String> names = new TreeSet<>();
     for (String module :

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three real members over Artery, which drops what is larger than a frame. */
+/** Sends commands and replies that exceed Artery's frame size between three real members. */
 @Tag("slow")
 class LargeMessagesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -30,7 +30,7 @@ class LargeMessagesTest {
   private @Nullable RealCluster cluster;
 
   /** Answers with as many bytes as the command asks for; its state is the last command. */
-  private static final class Asked implements StateMachine {
+  private static final class SizedReplies implements StateMachine {
     private volatile byte[] last = {};
 
     @Override
@@ -59,7 +59,7 @@ class LargeMessagesTest {
                 "pekko.loglevel = OFF\npekko.remote.warn-about-direct-use = off\n"
                     + "pekko-raft.persistence.journal.segment-size = 4 MiB\n"
                     + overrides),
-            Asked::new);
+            SizedReplies::new);
     cluster = started;
     return started;
   }
@@ -71,7 +71,7 @@ class LargeMessagesTest {
     }
   }
 
-  /** Proposes until a leader is there; whatever else goes wrong fails the test. */
+  /** Proposes a command, retrying while there is no leader. Any other failure fails the test. */
   private static Outcome.Committed ask(
       RealCluster cluster, NodeId member, int commandBytes, int answerBytes) {
     byte[] command = ByteBuffer.allocate(commandBytes).putInt(answerBytes).array();
@@ -86,7 +86,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void an_answer_of_any_size_reaches_the_client_that_asked_at_any_member() {
+  void a_reply_of_any_size_arrives_through_any_member() {
     RealCluster three = start("");
     for (int bytes : new int[] {96 << 10, (96 << 10) + 1, 300_000, 3 << 20}) {
       for (NodeId member : three.ids()) {
@@ -95,7 +95,7 @@ class LargeMessagesTest {
     }
   }
 
-  /** The last is what this took before large messages went in parts. */
+  /** The last case has the settings that were required before large messages were split. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -106,7 +106,7 @@ class LargeMessagesTest {
         pekko.remote.artery.large-message-destinations = ["/system/pekko-raft-*"]
         """
       })
-  void commands_of_a_mebibyte_are_committed_whatever_carries_them(String settings) {
+  void commands_of_a_mebibyte_are_committed_over_every_transport(String settings) {
     RealCluster three = start(settings);
     for (NodeId member : three.ids()) {
       assertThat(ask(three, member, 1 << 20, 8).result()).as("at %s", member).hasSize(8);

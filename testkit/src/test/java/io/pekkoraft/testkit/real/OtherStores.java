@@ -31,8 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * The whole system on journals and snapshot stores of others: three members that write, write
- * snapshots, cut their logs, are stopped, all of them, and go on. Only the configuration differs.
+ * Runs three members on a third-party journal and snapshot store, selected by configuration alone. The members commit commands, take snapshots and compact their logs, and then all restart.
  */
 final class OtherStores {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -42,7 +41,7 @@ final class OtherStores {
   /** A database that pekko-persistence-jdbc can use. */
   record Database(String profile, String driver, String url, String user, String schema) {
 
-    /** As the manual has it, for this database. */
+    /** Returns the configuration from the manual, adapted to this database. */
     Config config() throws IOException {
       String page = Files.readString(Path.of("../docs/storage.md"));
       int begin = page.indexOf("```\npekko-raft.journal-plugin") + FENCE.length();
@@ -68,7 +67,7 @@ final class OtherStores {
               """);
     }
 
-    /** Without those of the database itself, which could not be reached. */
+    /** Skips the connection settings, because a wrong key there makes the connection fail. */
     private static void assertAllKeysAreRead(Config shown) {
       Config packaged = ConfigFactory.defaultReference();
       Config plugin = packaged.getConfig("pekko.persistence.journal-plugin-fallback");
@@ -146,7 +145,7 @@ final class OtherStores {
       for (long number = 0; number < NUMBERS; number++) {
         propose(cluster, number);
       }
-      // Snapshots are stored by actors of their own, later than the answers.
+      // Snapshots are stored asynchronously, after the replies.
       Waiting.await("a stored snapshot").until(() -> database.count("snapshot") > 0);
 
       cluster.ids().forEach(cluster::stop);
@@ -168,7 +167,7 @@ final class OtherStores {
     return ((Numbers) cluster.stateMachine(id)).seen.size();
   }
 
-  /** Proposes until it is committed; a number counts once however often it is applied. */
+  /** Retries until the number is committed. The command is idempotent. */
   private static void propose(RealCluster cluster, long number) {
     byte[] command = ByteBuffer.allocate(200).putLong(number).array();
     await(() -> cluster.leader() != null && committed(cluster, command));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * On pekko-persistence-jdbc with a {@link Postgresql} server that this test starts and stops:
+ * Runs a group on pekko-persistence-jdbc, with a {@link Postgresql} server that this test starts:
  * {@code mvn -pl testkit -am test -Dtest=PostgresqlStoresTest}.
  */
 @Tag("extended")

@@ -28,10 +28,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of real members in this process, formed by decree. Not safe for use by several threads.
+ * A group of real members in this JVM. They get their configuration directly, without the formation protocol. Not thread-safe.
  *
- * <p>Stopping a member ends its actor system; what it confirmed is on its disk, as after the end of
- * a process. (A loss of power is for the simulator.)
+ * <p>Stopping a member terminates its actor system and keeps its data. Use the simulator to test a power loss.
  */
 public final class RealCluster implements AutoCloseable {
   private static final GroupIdentity GROUP = new GroupIdentity("real", "group", 1);
@@ -61,10 +60,9 @@ public final class RealCluster implements AutoCloseable {
   /**
    * Starts {@code size} members, named a, b, c...
    *
-   * @param directory each member gets a directory in it; it may hold those of an earlier cluster of
-   *     the same size
-   * @param overrides configuration before {@code reference.conf}
-   * @param stateMachine makes a fresh one for each start of a member
+   * @param directory the parent of the members' directories, which may be left from an earlier cluster of the same size
+   * @param overrides settings that take precedence over {@code reference.conf}
+   * @param stateMachine creates a new state machine for each start of a member
    */
   public RealCluster(
       int size, Path directory, Config overrides, Supplier<? extends StateMachine> stateMachine) {
@@ -74,8 +72,7 @@ public final class RealCluster implements AutoCloseable {
       NodeId id = NodeId.of(String.valueOf((char) ('a' + i)));
       places.put(id, new Place(id, i + 1, directory.resolve(id.value())));
     }
-    // Ports are free ones: all systems have to be there before the first member can be told of the
-    // others.
+    // Ports are assigned on binding, so the addresses are known only after all systems start.
     places.values().forEach(this::startSystem);
     List<Member> voters = new ArrayList<>();
     for (Place place : places.values()) {
@@ -145,7 +142,7 @@ public final class RealCluster implements AutoCloseable {
     place.founded = true;
   }
 
-  /** Starts a process with an empty directory that is no member yet: it has to be admitted. */
+  /** Starts a node with an empty directory. The caller must then add it to the group. */
   public Member join(Path directory) {
     int index = places.size();
     NodeId id = NodeId.of(String.valueOf((char) ('a' + index)));
@@ -179,7 +176,7 @@ public final class RealCluster implements AutoCloseable {
     return handle;
   }
 
-  /** The state machine of a member's present start; its actor goes on changing it. */
+  /** Returns a member's current state machine, which its actor may modify concurrently. */
   public StateMachine stateMachine(NodeId id) {
     StateMachine present = place(id).stateMachine;
     if (present == null) {
@@ -189,9 +186,9 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /**
-   * What the journal of a member has written and flushed.
+   * Returns the counters of a member's write-ahead log.
    *
-   * @throws IllegalStateException if the member is stopped, or does not use the write-ahead journal
+   * @throws IllegalStateException if the member is stopped, or does not use the write-ahead log
    */
   public WalCounters journal(NodeId id) {
     ActorSystem<Void> system = place(id).system;
@@ -205,7 +202,7 @@ public final class RealCluster implements AutoCloseable {
     return member(id).status().toCompletableFuture().join();
   }
 
-  /** A running member that leads, or null. */
+  /** Returns the current leader, or null. */
   public @Nullable NodeId leader() {
     for (Place place : places.values()) {
       if (place.handle != null && status(place.id).role() == RaftStatus.Role.LEADER) {
@@ -215,7 +212,7 @@ public final class RealCluster implements AutoCloseable {
     return null;
   }
 
-  /** Ends a member's actor system; returns when it has ended. */
+  /** Terminates a member's actor system, and waits for that. */
   public void stop(NodeId id) {
     Place place = place(id);
     ActorSystem<Void> system = place.system;
@@ -227,7 +224,7 @@ public final class RealCluster implements AutoCloseable {
     }
   }
 
-  /** Starts a stopped member again, on its data and at its address. */
+  /** Restarts a stopped member with the same data and address. */
   public void start(NodeId id) {
     Place place = place(id);
     if (place.system == null) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real members: Artery TCP, the write-ahead journal, real flushes. */
+/** Tests three real members, with Artery TCP, the write-ahead log and real flushes. */
 @Tag("slow")
 class RealClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -102,7 +102,7 @@ class RealClusterTest {
   }
 
   @Test
-  void two_of_three_are_replaced_the_leader_too_and_all_start_again() {
+  void replacing_two_of_three_members_survives_a_full_restart() {
     RealCluster group = start("");
     NodeId leader = awaitLeader(group);
     List<Long> numbers = new ArrayList<>(propose(group, leader, 0, 100, 8));
@@ -162,8 +162,7 @@ class RealClusterTest {
   }
 
   /**
-   * Proposes numbers through one member, again until acknowledged: the same number twice changes
-   * nothing.
+   * Proposes numbers through one member, and retries each until it is committed. The commands are idempotent.
    */
   private static List<Long> propose(
       RealCluster cluster, NodeId through, long from, long to, int size) {
@@ -193,7 +192,7 @@ class RealClusterTest {
   }
 
   @Test
-  void what_any_member_is_given_is_applied_by_all() {
+  void commands_sent_to_any_member_are_applied_by_all() {
     RealCluster three = start("");
     awaitLeader(three);
     List<Long> all = new ArrayList<>();
@@ -217,8 +216,9 @@ class RealClusterTest {
   }
 
   @Test
-  void a_leader_that_is_stopped_in_order_hands_over_and_fails_no_request() {
-    RealCluster three = start("pekko-raft.election-timeout = 1500 ms\n"); // No busy machine elects.
+  void a_leader_that_stops_gracefully_hands_over_and_fails_no_request() {
+    // The long timeout prevents spurious elections on a busy machine.
+    RealCluster three = start("pekko-raft.election-timeout = 1500 ms\n");
     NodeId first = awaitLeader(three);
     propose(three, first, 0, 10, 8);
     RaftGroup leaving = three.member(first);
@@ -235,7 +235,7 @@ class RealClusterTest {
   }
 
   @Test
-  void when_all_stop_everything_acknowledged_is_there_afterwards() {
+  void acknowledged_commands_survive_a_full_restart() {
     RealCluster three = start("");
     List<Long> all = propose(three, awaitLeader(three), 0, 100, 8);
     three.ids().forEach(three::stop);
@@ -245,7 +245,7 @@ class RealClusterTest {
   }
 
   @Test
-  void a_member_that_missed_what_is_no_longer_in_the_log_gets_a_snapshot_in_parts() {
+  void a_member_that_missed_compacted_entries_gets_a_snapshot_in_parts() {
     RealCluster three =
         start("pekko-raft.retained-log-bytes = 64 KiB\npekko-raft.snapshot-part-bytes = 1 KiB\n");
     NodeId leader = awaitLeader(three);

@@ -1,6 +1,5 @@
 /**
- * Real members in one process: actor systems with Artery TCP on loopback, the write-ahead journal,
- * a data directory each. For tests and benchmarks of what the simulator cannot show.
+ * Runs real members in one JVM, to cover behaviour that the simulator cannot show. Each member has an actor system with Artery TCP on loopback, a write-ahead log and a data directory.
  */
 @InternalApi
 @NullMarked

@@ -16,7 +16,7 @@ class AcknowledgementSafetyTest {
   private final AcknowledgementSafety<String> safety =
       new AcknowledgementSafety<>((member, invariant, what) -> reports.add(what));
 
-  /** One append more than is remembered, each of one entry, in term 2. */
+  /** Sends one more append than the check can remember. Each has one entry, in term 2. */
   @BeforeEach
   void offer() {
     for (int index = 0; index <= AcknowledgementSafety.REMEMBERED; index++) {
@@ -40,7 +40,7 @@ class AcknowledgementSafetyTest {
   }
 
   @Test
-  void an_unsent_append_is_noticed_in_a_term_of_which_earlier_ones_are_forgotten() {
+  void an_answer_to_an_unsent_append_is_detected_even_if_its_term_has_forgotten_appends() {
     safety.requireOffered("b", LEADER, new AppendId(2, 1, 0));
     assertThat(reports).hasSize(1);
   }

@@ -21,7 +21,7 @@ class OutcomesTest {
           new Outcome.TimedOut(Duration.ofMillis(1)));
 
   @Test
-  void each_way_in_which_a_request_ends_has_a_word() {
+  void every_outcome_has_a_keyword() {
     assertThat(ONE_OF_EACH).hasSameSizeAs(Outcome.class.getPermittedSubclasses());
     assertThat(ONE_OF_EACH)
         .allSatisfy(
@@ -31,7 +31,7 @@ class OutcomesTest {
   }
 
   @Test
-  void each_word_is_true_of_some_ending() {
+  void every_keyword_matches_an_outcome_or_a_pending_request() {
     assertThat(Outcomes.OF_REQUESTS)
         .allSatisfy(
             word ->

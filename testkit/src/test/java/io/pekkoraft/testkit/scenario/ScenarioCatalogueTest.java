@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every id of the catalogue has a scenario, a test, something that it waits for, or a rule of the
- * design that makes it impossible; {@code target/scenarios.md} is a table of them.
+ * Every case in the catalogue is covered by a scenario or a test, or has a reason why it is not. This test also writes an overview to {@code target/scenarios.md}.
  */
 class ScenarioCatalogueTest {
   private static final Path CATALOGUE = ScenariosTest.FOLDER.resolve("catalogue.txt");
@@ -26,9 +25,9 @@ class ScenarioCatalogueTest {
   private static final String CANNOT = "cannot happen: ";
 
   /**
-   * What the catalogue says of an id.
+   * One case in the catalogue.
    *
-   * @param reason why nothing shows it: it waits for a feature, or the design has no place for it
+   * @param reason why the case is not covered: a feature is missing, or the design rules it out
    */
   private record Item(String what, List<String> tests, String reason) {}
 
@@ -55,7 +54,7 @@ class ScenarioCatalogueTest {
     return ScenariosTest.FOLDER.relativize(file).toString().replace(".scenario", "");
   }
 
-  /** The files that cover an id, by id. */
+  /** Returns the scenario files that cover each id. */
   private static Map<String, List<String>> covering() {
     Map<String, List<String>> files = new TreeMap<>();
     for (Path file : ScenarioTests.files(ScenariosTest.FOLDER)) {
@@ -95,7 +94,7 @@ class ScenarioCatalogueTest {
   }
 
   @Test
-  void every_test_that_is_named_is_there() throws IOException {
+  void every_named_test_exists() throws IOException {
     Set<String> sources = TestSources.names();
     for (Item item : catalogue().values()) {
       assertThat(sources).containsAll(item.tests());
@@ -129,7 +128,7 @@ class ScenarioCatalogueTest {
     table.append("| ").append(String.join(" | ", cells)).append(" |\n");
   }
 
-  /** Of the comment that a scenario begins with. */
+  /** Returns the first sentence of a scenario's opening comment. */
   private static String firstSentence(String text) {
     StringBuilder comment = new StringBuilder();
     for (String line : text.split("\n", -1)) {

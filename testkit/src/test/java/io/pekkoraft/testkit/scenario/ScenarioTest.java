@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The language itself: what it refuses, and that a scenario can fail. */
+/** Tests the scenario language: its syntax errors, and how a failing scenario is reported. */
 class ScenarioTest {
 
   private static ScenarioResult play(String... lines) {
@@ -45,7 +45,7 @@ class ScenarioTest {
         "settings speed 3 | before it one of heartbeat-interval",
         "expect term(a) ~ 3 | a word, a number or a duration",
       })
-  void what_cannot_be_read_says_where_and_what_was_expected(String line, String expected) {
+  void a_syntax_error_reports_the_line_and_the_expected_input(String line, String expected) {
     assertThatThrownBy(() -> Scenario.parse("a.scenario", "# first\n" + line))
         .isInstanceOf(ScenarioSyntaxException.class)
         .hasMessageStartingWith("a.scenario:2: expected ")
@@ -54,7 +54,7 @@ class ScenarioTest {
 
   @ParameterizedTest
   @CsvSource({"'\r\n', ''", "'\n', '\uFEFF'", "' \n', ''"})
-  void how_an_editor_saves_it_changes_nothing(String end, String first, @TempDir Path directory)
+  void line_endings_byte_order_marks_and_trailing_spaces_are_ignored(String end, String first, @TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("a.scenario");
     Files.writeString(
@@ -63,7 +63,7 @@ class ScenarioTest {
   }
 
   @Test
-  void another_encoding_is_named(@TempDir Path directory) throws IOException {
+  void a_file_that_is_not_utf_8_is_rejected(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("a.scenario");
     Files.write(file, "# caf\u00e9\n".getBytes(ISO_8859_1));
     assertThatThrownBy(() -> Scenario.parse(file)).hasMessage(file + " is not saved as UTF-8");
@@ -83,7 +83,7 @@ class ScenarioTest {
         "timeout a 999ms | and less than twice that, not 999 ms",
         "disk of a log 2 1 | terms of a log begin at 1 and never fall",
       })
-  void what_cannot_be_is_refused_and_not_made_something_else(String line, String why) {
+  void an_impossible_setup_is_rejected_instead_of_adjusted(String line, String why) {
     assertThatThrownBy(() -> play("# first", line, "elapse 1s"))
         .isInstanceOf(ScenarioSyntaxException.class)
         .hasMessageStartingWith("a.scenario:2: ")
@@ -91,7 +91,7 @@ class ScenarioTest {
   }
 
   @Test
-  void what_is_not_so_fails_with_its_line_and_what_was_found() {
+  void a_failed_expectation_reports_its_line_and_the_actual_value() {
     ScenarioResult result = play("formed", "let L = leader", "expect L is follower");
     assertThat(result.failure())
         .hasMessageStartingWith("a.scenario:3: expect L is follower\n  it is not so, but a leader");
@@ -116,7 +116,7 @@ class ScenarioTest {
   }
 
   @Test
-  void another_trace_fails_and_is_written_on_demand(@TempDir Path folder) throws IOException {
+  void a_changed_trace_fails_and_can_be_rewritten(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("x.scenario");
     Files.writeString(file, "formed\ncrash a\nawait b is leader\n> 1 ms  b  leads\n");
     String before = System.getProperty(ScenarioRunner.PROPERTY, "");

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 
-/** All scenario files; {@code -Draft.scenarios=write} writes their traces again. */
+/** Runs all scenario files. {@code -Draft.scenarios=write} regenerates their traces. */
 class ScenariosTest {
   // docs: begin scenarios
   static final Path FOLDER = Path.of("src/test/resources/scenarios");

@@ -51,7 +51,7 @@ class ScriptedPortsTest {
   }
 
   @Test
-  void a_member_names_only_the_features_that_it_was_given() {
+  void a_member_advertises_only_the_features_that_it_was_given() {
     long features = Feature.SLEEP.removeFrom(Feature.ALL);
     simulation.options().giveFeatures(member -> features);
 
@@ -84,7 +84,7 @@ class ScriptedPortsTest {
     assertThat(queues).extracting(Explanation.Queue::name).contains(KeyRoom.QUEUE);
   }
 
-  /** {@link HashedState} has an effect for every fifth of these numbers. */
+  /** Returns a command whose number makes {@link HashedState} request an effect. */
   private static byte[] commandWithEffect() {
     return CommandNumbers.numbered(5 * HashedState.FIRST_FOR_TIMERS + 1, new byte[0]);
   }

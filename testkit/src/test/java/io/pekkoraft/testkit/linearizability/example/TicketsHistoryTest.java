@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** An application's own specification: a counter that hands out numbers, none of them twice. */
+/** Shows a custom specification: a counter that hands out unique ticket numbers. */
 class TicketsHistoryTest {
 
   enum Ask {
@@ -35,7 +35,7 @@ class TicketsHistoryTest {
     }
   }
 
-  /** Four clients at once ask the system under test. */
+  /** Runs four concurrent clients against the system under test, and checks their history. */
   private static Verdict check(LongSupplier next, LongSupplier howMany)
       throws InterruptedException {
     History<Ask, Long> history = new History<>();
@@ -47,7 +47,7 @@ class TicketsHistoryTest {
               () -> {
                 for (int n = 0; n < 100; n++) {
                   Ask ask = n % 3 == 0 ? Ask.HOW_MANY : Ask.NEXT;
-                  History.Call<Ask, Long> call = history.invoke(name, ask); // before it leaves
+                  History.Call<Ask, Long> call = history.invoke(name, ask); // before sending
                   call.returned((ask == Ask.NEXT ? next : howMany).getAsLong());
                 }
               });
@@ -78,7 +78,7 @@ class TicketsHistoryTest {
   }
 
   @Test
-  void a_counter_read_from_an_old_copy_is_not() throws InterruptedException {
+  void a_counter_with_stale_reads_is_not_linearizable() throws InterruptedException {
     AtomicLong counter = new AtomicLong();
 
     Verdict verdict = check(counter::incrementAndGet, () -> Math.max(0, counter.get() - 50));
