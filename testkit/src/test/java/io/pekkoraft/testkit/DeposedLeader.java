@@ -30,7 +30,7 @@ final class DeposedLeader {
   void check() {
     SimulatedMember leader =
         simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElse(null);
-    if (random.nextBoolean() || leader == null || !new Serving(simulation).isSpare(leader)) {
+    if (random.nextBoolean() || leader == null || !new HealthyVoters(simulation).isSpare(leader)) {
       return;
     }
     List<SimulatedMember> others = simulation.nodes().stream().filter(n -> n != leader).toList();

@@ -6,7 +6,7 @@ import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
@@ -54,7 +54,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
   }
 
   @Override
-  public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Told told) {
+  public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Callback callback) {
     Operation[] operation = new Operation[1];
     operation[0] =
         simulation
@@ -72,7 +72,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
                       oracle.answered(operation[0], reply);
                     }
                   }
-                  told.hears(outcome, reply);
+                  callback.onOutcome(outcome, reply);
                 });
   }
 

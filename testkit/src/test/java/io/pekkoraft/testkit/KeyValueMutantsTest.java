@@ -8,7 +8,7 @@ import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.KeyValueSwarm.Variant;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Asker;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
@@ -67,18 +67,18 @@ class KeyValueMutantsTest {
         "reads what one member has applied",
         "not linearizable",
         withFaultyClient(
-            honest -> (node, request, told) -> readLocally(honest, node, request, told)));
+            honest -> (node, request, callback) -> readLocally(honest, node, request, callback)));
   }
 
   private static void readLocally(
-      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Told told) {
+      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Callback callback) {
     if (request instanceof KeyValueRequest.Get && node.isRunning()) {
       KeyValueMachine machine = KeyValueGroup.machineOf(node);
-      told.hears(
+      callback.onOutcome(
           new Outcome.Committed(machine.appliedIndex(), new byte[0]),
           new KeyValueReply.Value(machine.value(request.key())));
     } else {
-      honest.ask(node, request, told);
+      honest.ask(node, request, callback);
     }
   }
 
@@ -87,19 +87,19 @@ class KeyValueMutantsTest {
     assertCaught(
         "sends again what may have been done",
         "not linearizable",
-        withFaultyClient(honest -> (node, request, told) -> again(honest, node, request, told)));
+        withFaultyClient(honest -> (node, request, callback) -> again(honest, node, request, callback)));
   }
 
   private static void again(
-      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Told told) {
+      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Callback callback) {
     honest.ask(
         node,
         request,
         (outcome, reply) -> {
           if (outcome instanceof Outcome.Indeterminate) {
-            again(honest, node, request, told);
+            again(honest, node, request, callback);
           } else {
-            told.hears(outcome, reply);
+            callback.onOutcome(outcome, reply);
           }
         });
   }
@@ -112,7 +112,7 @@ class KeyValueMutantsTest {
         "not linearizable",
         withFaultyClient(
             honest ->
-                (node, request, told) ->
+                (node, request, callback) ->
                     honest.ask(
                         node,
                         request,
@@ -120,9 +120,9 @@ class KeyValueMutantsTest {
                           KeyValueReply before = last[0];
                           if (reply instanceof KeyValueReply.Value) {
                             last[0] = reply;
-                            told.hears(outcome, before == null ? reply : before);
+                            callback.onOutcome(outcome, before == null ? reply : before);
                           } else {
-                            told.hears(outcome, reply);
+                            callback.onOutcome(outcome, reply);
                           }
                         })));
   }

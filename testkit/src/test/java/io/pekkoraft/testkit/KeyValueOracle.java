@@ -35,7 +35,7 @@ final class KeyValueOracle implements SimulationListener {
   @Override
   public void committed(LogEntry entry) {
     if (entry.kind() != LogEntry.Kind.COMMAND
-        || KeyValueBytes.isNothing(ApplicationState.commandOf(entry))) {
+        || KeyValueBytes.isNoOp(ApplicationState.commandOf(entry))) {
       return;
     }
     KeyValueRequest request = KeyValueBytes.request(ApplicationState.commandOf(entry));

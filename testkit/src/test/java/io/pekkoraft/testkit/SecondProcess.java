@@ -18,18 +18,18 @@ final class SecondProcess {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Simulator simulation;
-  private final Serving serving;
+  private final HealthyVoters voters;
   private final SplittableRandom random;
 
   SecondProcess(Simulator simulation, long seed) {
     this.simulation = simulation;
-    this.serving = new Serving(simulation);
+    this.voters = new HealthyVoters(simulation);
     this.random = new SplittableRandom(seed * 31);
   }
 
   /** Runs the scenario. The group must be healthy. */
   void check() {
-    List<SimulatedMember> able = simulation.nodes().stream().filter(serving::isSpare).toList();
+    List<SimulatedMember> able = simulation.nodes().stream().filter(voters::isSpare).toList();
     if (able.isEmpty()) {
       return;
     }
@@ -37,7 +37,7 @@ final class SecondProcess {
     CopiedMembers copies = simulation.network().copies();
     SimulatedMember copy = copies.copy(member);
     List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
-    others.removeIf(other -> other == member || !serving.serves(other));
+    others.removeIf(other -> other == member || !voters.isHealthy(other));
     int first = random.nextInt(others.size());
     for (int i = 0; i < others.size(); i++) {
       copies.route(others.get(i), i == first || random.nextInt(3) == 0 ? copy : member);

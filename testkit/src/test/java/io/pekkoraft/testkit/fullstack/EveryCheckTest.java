@@ -26,7 +26,7 @@ class EveryCheckTest {
           "CommitSafety",
           "DiskChecks",
           "ElectionSafety",
-          "ForeignMail",
+          "MessageFaults",
           "FullStackMember",
           "LogSafety",
           "MessageChecks",
@@ -35,7 +35,7 @@ class EveryCheckTest {
           "StatusChecks");
 
   private static final List<String> TESTS =
-      List.of("ClientBreaks", "DiskChecksTest", "SpokenChecksTest", "StatusChecksTest");
+      List.of("ClientBreaks", "DiskChecksTest", "MessageChecksTest", "StatusChecksTest");
 
   private static final Pattern NAME =
       Pattern.compile(

@@ -85,7 +85,7 @@ final class FileFaults {
   private void wipeSome() {
     List<String> there =
         cluster.names().stream().filter(name -> mayStrike(name) && !wiped.contains(name)).toList();
-    boolean early = plan.has(FullStackFault.DAMAGE) && !faults.hasCome(FullStackFault.DAMAGE);
+    boolean early = plan.has(FullStackFault.DAMAGE) && !faults.hasOccurred(FullStackFault.DAMAGE);
     if (!early && !there.isEmpty() && wipe(any(there))) {
       later(3_000, 10_000, this::wipeSome);
     } else {

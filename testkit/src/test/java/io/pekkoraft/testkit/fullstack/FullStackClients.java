@@ -7,7 +7,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -74,9 +74,9 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   }
 
   @Override
-  public void ask(String member, KeyValueRequest request, Duration timeout, Told told) {
+  public void ask(String member, KeyValueRequest request, Duration timeout, Callback callback) {
     if (!isRunning(member)) {
-      schedule(0, () -> told.hears(new Outcome.NoLeader("nobody is there"), null));
+      schedule(0, () -> callback.onOutcome(new Outcome.NoLeader("nobody is there"), null));
       return;
     }
     CompletableFuture<Outcome> answer =
@@ -84,9 +84,9 @@ final class FullStackClients implements KeyValueClients.Group<String> {
                 ? read(member, request, timeout, reads)
                 : propose(member, request, timeout))
             .toCompletableFuture();
-    PendingRequest waiting = new PendingRequest(cluster.machine(member), told);
+    PendingRequest waiting = new PendingRequest(cluster.machine(member), callback);
     CompletableFuture<Void> unused =
-        answer.thenAccept(outcome -> schedule(0, () -> waiting.hears(outcome)));
+        answer.thenAccept(outcome -> schedule(0, () -> waiting.onOutcome(outcome)));
     schedule((long) (timeout.toNanos() * TOLERANCE) + TOLERANCE_NANOS, waiting::deadlineIsOver);
   }
 
@@ -133,20 +133,20 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private final class PendingRequest {
     private final Machine machine;
     private final @Nullable MachineBoot boot;
-    private final Told told;
+    private final Callback callback;
     private final long askedNanos = world.nowNanos();
     private boolean answered;
 
-    PendingRequest(Machine machine, Told told) {
+    PendingRequest(Machine machine, Callback callback) {
       this.machine = machine;
       this.boot = machine.boot();
-      this.told = told;
+      this.callback = callback;
     }
 
-    void hears(Outcome outcome) {
+    void onOutcome(Outcome outcome) {
       if (!answered) {
         answered = true;
-        told.hears(
+        callback.onOutcome(
             outcome,
             outcome instanceof Outcome.Committed committed
                 ? KeyValueBytes.reply(committed.result())
@@ -159,9 +159,9 @@ final class FullStackClients implements KeyValueClients.Group<String> {
         return;
       }
       if (machine.boot() != boot) {
-        hears(new Outcome.Indeterminate("its process has ended"));
+        onOutcome(new Outcome.Indeterminate("its process has ended"));
       } else if (machine.isPaused() || machine.resumedNanos() >= askedNanos) {
-        hears(new Outcome.Indeterminate("its process stood still"));
+        onOutcome(new Outcome.Indeterminate("its process stood still"));
       } else {
         world.violation(
             "L5 no client waits beyond its deadline",

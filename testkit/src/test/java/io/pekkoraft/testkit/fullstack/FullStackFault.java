@@ -63,14 +63,14 @@ public enum FullStackFault {
   }
 
   /** Returns whether this fault affects individual messages at random. */
-  boolean befallsMessages() {
+  boolean affectsMessages() {
     return this == LOSS || this == DUPLICATION || this == REORDERING;
   }
 
   /**
    * Returns whether this fault has a separate random generator and schedule. Adding such a kind does not change the runs that do not use it.
    */
-  boolean isApart() {
+  boolean isScheduledSeparately() {
     return compareTo(DAMAGE) >= 0;
   }
 
@@ -78,7 +78,7 @@ public enum FullStackFault {
   boolean isEvent() {
     return switch (this) {
       case LOSS, DUPLICATION, REORDERING, CLOCK_DRIFT, SCHEDULING, UNFLUSHED_LOSS -> false;
-      default -> !isApart();
+      default -> !isScheduledSeparately();
     };
   }
 }

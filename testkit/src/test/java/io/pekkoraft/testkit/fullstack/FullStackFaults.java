@@ -28,7 +28,7 @@ final class FullStackFaults {
   private final Set<String> ending = new HashSet<>();
   private final Set<String> losingPower = new HashSet<>();
   private final FileFaults files;
-  private final ForeignMail mail;
+  private final MessageFaults messageFaults;
   private final BrokenConnections connections;
   private boolean on;
 
@@ -42,9 +42,9 @@ final class FullStackFaults {
     this.random = random;
     this.gapNanos = random.nextLong(300_000_000, 1_500_000_000);
     plan.faults().forEach(fault -> counts.put(fault, 0L));
-    SplittableRandom apart = plan.randomApart();
+    SplittableRandom apart = plan.separateRandom();
     this.files = new FileFaults(this, cluster, plan, apart.split());
-    this.mail = new ForeignMail(this, world, plan, apart.split());
+    this.messageFaults = new MessageFaults(this, world, plan, apart.split());
     this.connections = new BrokenConnections(this, cluster, plan, apart.split());
   }
 
@@ -65,7 +65,7 @@ final class FullStackFaults {
         .filter(entry -> entry.getValue() == 0)
         .map(Map.Entry::getKey)
         .filter(fault -> fault != FullStackFault.UNFLUSHED_LOSS)
-        .filter(fault -> !fault.befallsMessages() || messages >= ENOUGH_MESSAGES)
+        .filter(fault -> !fault.affectsMessages() || messages >= ENOUGH_MESSAGES)
         .toList();
   }
 
@@ -83,7 +83,7 @@ final class FullStackFaults {
     return ending.contains(name);
   }
 
-  boolean hasCome(FullStackFault fault) {
+  boolean hasOccurred(FullStackFault fault) {
     return counts.getOrDefault(fault, 0L) > 0;
   }
 
@@ -119,7 +119,7 @@ final class FullStackFaults {
     on = true;
     next();
     files.begin();
-    mail.begin();
+    messageFaults.begin();
     connections.begin();
   }
 
@@ -129,7 +129,7 @@ final class FullStackFaults {
     if (!on || events.isEmpty()) {
       return;
     }
-    List<FullStackFault> unseen = events.stream().filter(fault -> !hasCome(fault)).toList();
+    List<FullStackFault> unseen = events.stream().filter(fault -> !hasOccurred(fault)).toList();
     List<FullStackFault> from = unseen.isEmpty() ? events : unseen;
     inject(from.get(random.nextInt(from.size())));
     world.schedule(random.nextLong(gapNanos / 4, gapNanos), this::next);

@@ -38,7 +38,7 @@ record FullStackPlan(
     SplittableRandom apart = new SplittableRandom(~seed);
     Set<FullStackFault> faults = EnumSet.noneOf(FullStackFault.class);
     for (FullStackFault fault : FullStackFault.values()) {
-      boolean drawn = fault.isApart() ? apart.nextInt(SELDOM) == 0 : random.nextBoolean();
+      boolean drawn = fault.isScheduledSeparately() ? apart.nextInt(SELDOM) == 0 : random.nextBoolean();
       boolean possible = members > 1 || !fault.needsOthers();
       if (drawn && possible) {
         faults.add(fault);
@@ -61,7 +61,7 @@ record FullStackPlan(
   }
 
   /** Returns the random generator for the separately scheduled faults. */
-  SplittableRandom randomApart() {
+  SplittableRandom separateRandom() {
     return new SplittableRandom(~(seed + chance * CHANCES)).split();
   }
 

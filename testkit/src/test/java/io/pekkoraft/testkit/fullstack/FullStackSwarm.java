@@ -209,7 +209,7 @@ public final class FullStackSwarm {
     if (cluster.isRunning(name)
         && !cluster.machine(name).isPaused()
         && !faults.isEnding(name)
-        && !faults.hasCome(FullStackFault.DAMAGE)) {
+        && !faults.hasOccurred(FullStackFault.DAMAGE)) {
       cluster.machine(name).kill();
       cluster.start(name);
     }

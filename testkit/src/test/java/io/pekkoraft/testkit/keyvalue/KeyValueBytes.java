@@ -24,7 +24,7 @@ public final class KeyValueBytes {
   private KeyValueBytes() {}
 
   /** Returns whether this is a no-op, which the simulation proposes to check for progress. */
-  public static boolean isNothing(byte[] command) {
+  public static boolean isNoOp(byte[] command) {
     return command.length == 0 || command[0] == 0;
   }
 

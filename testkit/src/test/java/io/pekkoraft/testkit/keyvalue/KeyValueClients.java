@@ -33,7 +33,7 @@ public final class KeyValueClients<M> {
     void schedule(long nanos, Runnable what);
 
     /** Sends a request to a member. */
-    void ask(M member, KeyValueRequest request, Duration timeout, Told told);
+    void ask(M member, KeyValueRequest request, Duration timeout, Callback callback);
 
     /** Optionally reads and checks a key in a member's local state. */
     default void look(M member, String key) {}
@@ -41,15 +41,15 @@ public final class KeyValueClients<M> {
 
   /** Sends a request. Tests wrap it to inject client bugs. */
   public interface Asker<M> {
-    void ask(M member, KeyValueRequest request, Told told);
+    void ask(M member, KeyValueRequest request, Callback callback);
   }
 
   /** Receives the outcome of an attempt. */
-  public interface Told {
+  public interface Callback {
     /**
      * @param reply the decoded result, or null unless the outcome is committed
      */
-    void hears(Outcome outcome, @Nullable KeyValueReply reply);
+    void onOutcome(Outcome outcome, @Nullable KeyValueReply reply);
   }
 
   private final Group<M> group;
@@ -80,7 +80,7 @@ public final class KeyValueClients<M> {
     this.keys = new RotatingKeys("k", keysAtOnce, OPERATIONS_OF_A_KEY, OPEN_OF_A_KEY);
     this.gapNanos = random.nextLong(mostGapNanos / 60, mostGapNanos);
     Duration timeout = Duration.ofMillis(random.nextLong(200, 4_000));
-    this.asker = asker.apply((member, request, told) -> group.ask(member, request, timeout, told));
+    this.asker = asker.apply((member, request, callback) -> group.ask(member, request, timeout, callback));
   }
 
   public void start() {

@@ -27,7 +27,7 @@ public class KeyValueMachine implements StateMachine {
   @Override
   public byte[] apply(long index, byte[] command) {
     appliedIndex = index;
-    if (KeyValueBytes.isNothing(command)) {
+    if (KeyValueBytes.isNoOp(command)) {
       return new byte[0];
     }
     KeyValueReply reply = apply(KeyValueBytes.request(command));

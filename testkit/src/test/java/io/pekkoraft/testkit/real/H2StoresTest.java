@@ -16,8 +16,8 @@ class H2StoresTest {
 
   @Test
   void the_whole_system_runs_on_h2_by_configuration_only() throws SQLException, IOException {
-    OtherStores.writeSnapshotStopAndGoOn(
-        new OtherStores.Database(
+    JdbcStores.writeSnapshotStopAndGoOn(
+        new JdbcStores.Database(
             "slick.jdbc.H2Profile$",
             "org.h2.Driver",
             "jdbc:h2:" + temp.resolve("h2") + ";DATABASE_TO_UPPER=FALSE;DB_CLOSE_DELAY=-1",

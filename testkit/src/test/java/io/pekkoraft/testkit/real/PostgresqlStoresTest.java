@@ -24,8 +24,8 @@ class PostgresqlStoresTest {
   void the_whole_system_runs_on_postgresql_by_configuration_only()
       throws SQLException, IOException, InterruptedException {
     try (Postgresql server = new Postgresql(temp)) {
-      OtherStores.writeSnapshotStopAndGoOn(
-          new OtherStores.Database(
+      JdbcStores.writeSnapshotStopAndGoOn(
+          new JdbcStores.Database(
               "slick.jdbc.PostgresProfile$",
               "org.postgresql.Driver",
               "jdbc:postgresql://127.0.0.1:" + server.port() + "/postgres",

@@ -6,14 +6,14 @@ import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.safety.Quorums;
 
 /** Determines which voters are healthy, and whether the group can do without one of them. */
-final class Serving {
+final class HealthyVoters {
   private final Simulator simulation;
 
-  Serving(Simulator simulation) {
+  HealthyVoters(Simulator simulation) {
     this.simulation = simulation;
   }
 
-  boolean serves(SimulatedMember node) {
+  boolean isHealthy(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return now.isVoter(node.id())
         && now.has(node.id(), node.incarnation())
@@ -26,7 +26,7 @@ final class Serving {
   boolean isSpare(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return !now.isJoint()
-        && serves(node)
-        && Quorums.isMajority(now, id -> !id.equals(node.id()) && serves(simulation.node(id)));
+        && isHealthy(node)
+        && Quorums.isMajority(now, id -> !id.equals(node.id()) && isHealthy(simulation.node(id)));
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends members corrupted copies of recent messages. A copy with a foreign header, and sometimes a much higher term, must be dropped and reported by the member. Malformed bytes must be rejected by the serializer.
  */
-final class ForeignMail {
+final class MessageFaults {
   private static final EnvelopeSerializer CODEC = new EnvelopeSerializer();
   private static final List<ForeignHeader> HEADERS = List.of(ForeignHeader.values());
   private static final int REMEMBERED = 32;
@@ -33,7 +33,7 @@ final class ForeignMail {
   private final SplittableRandom random;
   private final Deque<Flight> recent = new ArrayDeque<>();
 
-  ForeignMail(
+  MessageFaults(
       FullStackFaults faults, VirtualWorld world, FullStackPlan plan, SplittableRandom random) {
     this.faults = faults;
     this.world = world;

@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /**
  * Runs three members on a third-party journal and snapshot store, selected by configuration alone. The members commit commands, take snapshots and compact their logs, and then all restart.
  */
-final class OtherStores {
+final class JdbcStores {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int NUMBERS = 400;
   private static final String FENCE = "```\n";
@@ -83,7 +83,7 @@ final class OtherStores {
     }
 
     void createSchema() throws SQLException, IOException {
-      try (InputStream in = OtherStores.class.getResourceAsStream(schema);
+      try (InputStream in = JdbcStores.class.getResourceAsStream(schema);
           Connection connection = connect();
           Statement statement = connection.createStatement()) {
         assertThat(in).as(schema).isNotNull();
@@ -136,7 +136,7 @@ final class OtherStores {
     }
   }
 
-  private OtherStores() {}
+  private JdbcStores() {}
 
   static void writeSnapshotStopAndGoOn(Database database, Path directory)
       throws SQLException, IOException {
