@@ -76,7 +76,7 @@ final class NamedTests {
     }
     TestExecutionSummary summary = listener.getSummary();
     if (summary.getTestsStartedCount() == 0) {
-      throw new AssertionError("nothing was run of " + test);
+      throw new AssertionError("no test was run for " + test);
     }
     return summary.getFailures().stream()
         .map(failed -> String.valueOf(failed.getException()))

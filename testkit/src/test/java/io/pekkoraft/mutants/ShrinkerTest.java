@@ -40,7 +40,7 @@ class ShrinkerTest {
   void a_failing_run_is_shrunk_and_still_fails(String id) throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK, 50);
     assertThat(Long.parseLong(fields.get(1))).as("events").isLessThanOrEqualTo(FEW_EVENTS);
-    assertThat(fields.get(2)).as("run again from its line").isEqualTo(fields.get(0));
+    assertThat(fields.get(2)).as("the violation when the printed plan is replayed").isEqualTo(fields.get(0));
   }
 
   /**
@@ -55,7 +55,7 @@ class ShrinkerTest {
       throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK_FULLSTACK, 20);
     String millis = fields.get(2).replaceAll(".*,millis=(\\d+),.*", "$1");
-    assertThat(Long.parseLong(millis)).as("of faults").isLessThanOrEqualTo(FEW_MILLIS);
-    assertThat(fields.get(4)).as("run again from its line").isEqualTo(fields.get(0));
+    assertThat(Long.parseLong(millis)).as("the duration of the faults").isLessThanOrEqualTo(FEW_MILLIS);
+    assertThat(fields.get(4)).as("the violation when the printed plan is replayed").isEqualTo(fields.get(0));
   }
 }

@@ -318,7 +318,7 @@ final class ClientBreaks {
           recover(g);
         });
     breaks.put(
-        "L7 a leader that reaches a quorum leads on",
+        "L7 a leader that reaches a quorum stays the leader",
         g -> {
           g.cut(g.leader);
           new PartialPartition(g.simulation, 1).holds(g.leader, 5);
@@ -331,7 +331,7 @@ final class ClientBreaks {
           new HungMember(g.simulation, 1).requireAnswers(g.follower);
         });
     breaks.put(
-        "L8 a group whose majority is well takes writes",
+        "L8 a group with a healthy majority accepts writes",
         g -> {
           g.cut(g.follower);
           g.cut(g.other);

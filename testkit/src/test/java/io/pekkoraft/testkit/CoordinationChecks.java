@@ -106,7 +106,7 @@ final class CoordinationChecks {
     long newest = newestActing.merge(name, token, Math::max);
     if (newest > token && withinBound) {
       throw violation(
-          "I30 who was superseded handles nothing more",
+          "I30 a superseded instance handles no more messages",
           name + " " + token + " on " + session.machine().name() + " after " + newest);
     }
     lastHandled.put(name, now);

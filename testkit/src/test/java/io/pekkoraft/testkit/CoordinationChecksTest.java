@@ -63,7 +63,7 @@ class CoordinationChecksTest {
           a.checks.begins(NAME, a.token + 1, a.other);
         });
     breaks.put(
-        "I30 who was superseded handles nothing more",
+        "I30 a superseded instance handles no more messages",
         a -> {
           a.checks.begins(NAME, a.token + 1, a.holder);
           a.checks.begins(NAME, a.token, a.holder);

@@ -127,7 +127,7 @@ final class CoordinationSwarm {
     Duration longestElection = Duration.ofSeconds(2);
     long healed = simulation.nowNanos();
     must(
-        "every name acts again",
+        "every singleton runs again",
         longestElection.multipliedBy(6),
         () -> {
           for (String name : world.names()) {
@@ -138,7 +138,7 @@ final class CoordinationSwarm {
           return true;
         });
     // Rebalancing moves one singleton at a time, and waits before each move.
-    must("names are spread", Duration.ofSeconds(60), this::isSpread);
+    must("singletons are balanced", Duration.ofSeconds(60), this::isSpread);
   }
 
   private boolean isSpread() {

@@ -42,7 +42,7 @@ class DowningSwarmTest {
             .flatMap(List::stream)
             .toList();
 
-    assertThat(all).as("the other faults still cost nodes").isNotEmpty();
+    assertThat(all).as("the other faults still cause expulsions").isNotEmpty();
   }
 
   @Test

@@ -49,8 +49,8 @@ class EveryPartialPartitionTest {
     }
     report("Stable partial partitions", "undirected graphs on five members", "a quorum");
     assertThat(undisturbed + lost).isEqualTo(1024);
-    assertThat(undisturbed).as("the leader has two links or more of four").isEqualTo(704);
-    assertThat(replaced).as("not all others have one link at most").isEqualTo(320 - 26);
+    assertThat(undisturbed).as("the leader keeps at least two of its four links").isEqualTo(704);
+    assertThat(replaced).as("another member has at least two links").isEqualTo(320 - 26);
     assertThat(replacedWithNewerLogs)
         .as("the only one with a newer log has a link more, or three of the others have two")
         .isEqualTo(54 + 4 * 60);
@@ -77,8 +77,8 @@ class EveryPartialPartitionTest {
         .add("in which the leader keeps " + quorum, undisturbed)
         .add("seconds of each, with writes", SECONDS)
         .add("changes of leaders in them", 0)
-        .add("in which it does not, and another can win, and leads in time", replaced)
-        .add("the same after a command that not all have", replacedWithNewerLogs)
+        .add("in which the leader loses its quorum and is replaced in time", replaced)
+        .add("the same with unequal logs", replacedWithNewerLogs)
         .write();
   }
 

@@ -58,14 +58,14 @@ class FaultSwarmTest {
     QualityFigures.of("Protocol simulation, all faults")
         .add("seeds", runs.seeds())
         .add("simulated cluster-hours", runs.virtualNanos() / NANOS_PER_HOUR)
-        .add("events, all invariants looked at after each", runs.events())
+        .add("events, each followed by all invariant checks", runs.events())
         .add("operations checked by the order oracle", runs.operations())
         .add(
-            "reads at all levels, held against what each promises",
+            "reads checked against their consistency levels",
             counters.get(Counters.Kind.READ_ANSWERED))
         .add("classes of faults, each at least 10 times", classes(counters))
         .add("violations", 0)
-        .add("events a second and thread, on a machine that did other things too", runs.rate())
+        .add("events per second and thread, on a shared machine", runs.rate())
         .write();
     if (runs.seeds() < ENOUGH_SEEDS) {
       return; // too few seeds to cover every class of faults

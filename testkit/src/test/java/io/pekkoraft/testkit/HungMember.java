@@ -140,7 +140,7 @@ final class HungMember {
         throw simulation
             .invariants()
             .violation(
-                "L8 a group whose majority is well takes writes",
+                "L8 a group with a healthy majority accepts writes",
                 "none for " + gapNanos / 1_000_000 + " ms");
       }
     }

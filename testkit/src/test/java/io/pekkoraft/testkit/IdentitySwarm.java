@@ -157,7 +157,7 @@ final class IdentitySwarm {
     world.calm();
     long next = Invariants.of(simulation).commits().index() + 1;
     must(
-        "who is left of two counts again, or has lost what the other one promised",
+        "the remaining process replicates again or detects its data loss",
         UNTIL_TRUSTED,
         () -> left.knowsItsLoss() || left.disk().lastIndex() >= next);
     if (left == copy) {

@@ -106,7 +106,7 @@ class MembershipOrdersTest {
       cluster.holdNoMore();
       List<String> rest = cluster.others(LEADER);
       cluster.await(
-          "another one leads, and a change is done with",
+          "a new leader has completed the change",
           Duration.ofSeconds(20),
           () ->
               rest.stream()

@@ -169,7 +169,7 @@ class MembershipTest {
     MembersOperation second =
         cluster.changeMembers(leader, List.of("a", "b", "c", next), List.of(slow));
     cluster.awaitChanged(second);
-    assertThat(first.outcome()).as("it began from other members").isNotNull();
+    assertThat(first.outcome()).as("the first change is outdated").isNotNull();
 
     cluster.releaseWrites(slow);
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", slow, next));

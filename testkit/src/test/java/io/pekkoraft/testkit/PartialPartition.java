@@ -83,7 +83,7 @@ final class PartialPartition {
         throw simulation
             .invariants()
             .violation(
-                "L7 a leader that reaches a quorum leads on",
+                "L7 a leader that reaches a quorum stays the leader",
                 leader + " led term " + term + "; " + operation);
       }
     }

@@ -64,7 +64,7 @@ class PictureTest {
           .isEqualTo(envelope.message().getClass().getSimpleName());
       assertThat(arrow[1]).isEqualTo(cluster.member(envelope.header().from().value()).index());
       assertThat(arrow[2]).isEqualTo(cluster.member(envelope.header().to().value()).index());
-      assertThat(arrow[4]).as("it leaves in a step").isNotNegative();
+      assertThat(arrow[4]).as("the step that sent the message").isNotNegative();
       if (arrow[5] == 1) {
         assertThat(arrow[6] - arrow[3]).as("a millisecond on its way").isEqualTo(1_000_000);
       }

@@ -180,7 +180,7 @@ class PoisonedCommandTest {
                 cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
-    cluster.await("one more has it", TIMEOUT, () -> cluster.status(successor).lastIndex() > last);
+    cluster.await("the successor has the entry", TIMEOUT, () -> cluster.status(successor).lastIndex() > last);
     cluster.elapse(50); // until the successor has flushed the entry
     assertThat(cluster.status(leader).commitIndex()).isEqualTo(last);
     cluster.crash(leader);

@@ -37,7 +37,7 @@ final class PreferredLeaders {
             .plusNanos(simulation.electionTimeoutNanos() * 9);
     for (int i = 0; i < MAX_LEADER_CHANGES; i++) {
       if (!simulation.await(this::hasExpectedLeader, longest)) {
-        throw violation("nobody that is preferred within " + longest);
+        throw violation("no preferred leader within " + longest);
       }
       long term = term();
       simulation.elapse(STABLE);
@@ -45,7 +45,7 @@ final class PreferredLeaders {
         return;
       }
     }
-    throw violation("never for " + STABLE);
+    throw violation("no preferred leader stayed for " + STABLE);
   }
 
   private InvariantViolation violation(String what) {

@@ -64,7 +64,7 @@ final class RollingUpgrade {
     if (whole && !simulation.await(this::isInForce, Duration.ofSeconds(20))) {
       throw simulation
           .invariants()
-          .violation("L14 what all members know comes into force", "not within 20 s");
+          .violation("L14 a version that all members support takes effect", "not within 20 s");
     }
   }
 

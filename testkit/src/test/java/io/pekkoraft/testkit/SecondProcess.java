@@ -76,7 +76,7 @@ final class SecondProcess {
     if (!simulation.await(condition, LIMIT)) {
       throw simulation
           .invariants()
-          .violation("L12 of two processes of one name the known one stays", "not within " + LIMIT);
+          .violation("L12 the original process outlives its copy", "not within " + LIMIT);
     }
   }
 }

@@ -93,7 +93,7 @@ class SnapshotUnderLoadTest {
     Duration begun = cluster.now();
     cluster.start(follower);
     cluster.await(
-        "the follower has all but what is under way",
+        "the follower catches up",
         LIMIT,
         () ->
             cluster.member(follower).state().log().lastIndex()

@@ -97,15 +97,15 @@ class StaleGrantEnumerationTest {
           "a leads",
           stage.await(() -> stage.cluster().member(LEADER).isLeader(), Cluster.ELECTION_LIMIT));
       must(
-          "all alike",
+          "all members converge",
           stage.await(() -> stage.isConverged(stage.cluster().members()), Duration.ofSeconds(1)));
       stage.messages().hold(e -> isFrom(e, LEADER) && isLeaderContact(e.message()));
       stage.messages().hold(e -> e.message() instanceof PreVoteReply);
       stage.cluster().elapse(Duration.ofMillis(150));
       stage.propose(LEADER, 16, Duration.ofSeconds(30), outcome -> {});
-      must("b asks", stage.await(this::isPreCandidate, Duration.ofSeconds(2)));
+      must("b starts a pre-vote", stage.await(this::isPreCandidate, Duration.ofSeconds(2)));
       firstRound = latestRound();
-      must("b asks again", stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
+      must("b starts a second pre-vote", stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
       stage.cluster().elapse(Duration.ofMillis(3));
       term = stage.cluster().term(ASKER);
       onDisk = stage.cluster().member(ASKER).disk().hardState();
@@ -205,7 +205,7 @@ class StaleGrantEnumerationTest {
                 run.stage.cluster().members().stream()
                     .anyMatch(m -> run.stage.cluster().member(m).isLeader()),
             Cluster.ELECTION_LIMIT);
-    assertThat(led).as("%s of %s: an expired lease does promote", order, size).isTrue();
+    assertThat(led).as("%s of %s: the group has a leader afterwards", order, size).isTrue();
     return promoted;
   }
 
@@ -247,10 +247,10 @@ class StaleGrantEnumerationTest {
     long[] three = ofThreeMembers();
     long[] five = ofFiveMembers();
     QualityFigures.of("Stale pre-vote grants")
-        .add("orders of messages on their way, three members", three[0] + three[1])
-        .add("of them elections, three members", three[1])
-        .add("orders of messages on their way, five members", five[0] + five[1])
-        .add("of them elections, five members", five[1])
+        .add("delivery orders, three members", three[0] + three[1])
+        .add("orders that lead to an election, three members", three[1])
+        .add("delivery orders, five members", five[0] + five[1])
+        .add("orders that lead to an election, five members", five[1])
         .add("elections by a grant that came after the leader was heard", 0)
         .write();
   }

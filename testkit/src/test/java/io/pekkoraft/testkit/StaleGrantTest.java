@@ -49,7 +49,7 @@ class StaleGrantTest {
     cluster.propose(leader);
     List<String> followers = cluster.others(leader);
     cluster.await(
-        "a follower asks",
+        "a follower starts a pre-vote",
         Cluster.ELECTION_LIMIT,
         () -> followers.stream().anyMatch(name -> cluster.role(name) == PRE_CANDIDATE));
     asker = followers.stream().filter(n -> cluster.role(n) == PRE_CANDIDATE).findFirst().orElse("");

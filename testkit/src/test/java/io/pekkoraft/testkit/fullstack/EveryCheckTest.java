@@ -73,6 +73,6 @@ class EveryCheckTest {
     Set<String> stated = named(CHECKS);
     assertThat(stated).hasSizeGreaterThan(30);
     stated.removeAll(seen);
-    assertThat(stated).as("seen to fail by no test and no mutant").isEmpty();
+    assertThat(stated).as("invariants that no test or mutant violates").isEmpty();
   }
 }

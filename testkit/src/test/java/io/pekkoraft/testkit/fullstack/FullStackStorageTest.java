@@ -311,7 +311,7 @@ class FullStackStorageTest {
     cluster.names().forEach(cluster::start);
     cluster.awaitLeader();
     cluster.await(
-        "all have applied all",
+        "all members catch up",
         Duration.ofSeconds(5),
         () -> cluster.names().stream().allMatch(name -> cluster.appliedIndex(name) == applied));
     for (String name : cluster.names()) {

@@ -180,7 +180,7 @@ public final class FullStackSwarm {
     }
     recover();
     if (upgrades(plan.seed()) && members.size() == plan.members()) {
-      must("L14 what all members know comes into force", CALM, this::isUpgraded);
+      must("L14 a version that all members support takes effect", CALM, this::isUpgraded);
     }
     checkStableLeader();
     requireSameMembers();
@@ -238,7 +238,7 @@ public final class FullStackSwarm {
   private void requireFaults() {
     List<FullStackFault> missing = faults.missing();
     if (!missing.isEmpty()) {
-      throw world.failure("a run without its faults shows nothing: " + missing);
+      throw world.failure("these planned faults never occurred: " + missing);
     }
   }
 

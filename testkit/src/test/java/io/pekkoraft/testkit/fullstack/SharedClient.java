@@ -90,14 +90,14 @@ final class SharedClient {
     @Override
     public void elected(RaftHolding leadership) {
       facts.given("leader", leadership.token(), leadership::isHeld);
-      check(!leads, "a latch tells elections and losses in turn", "elected");
+      check(!leads, "a latch alternates between elected and lost", "elected");
       leads = true;
       swarm.count("elected by a latch");
     }
 
     @Override
     public void lost() {
-      check(leads, "a latch tells elections and losses in turn", "lost");
+      check(leads, "a latch alternates between elected and lost", "lost");
       leads = false;
     }
   }
@@ -265,7 +265,7 @@ final class SharedClient {
         timeout,
         counter.add(1, timeout),
         answer -> {
-          swarm.isNew("what is added is added once", "c " + answer.answer());
+          swarm.isNew("each increment is applied once", "c " + answer.answer());
           swarm.count("count at " + machine.name());
         });
   }
@@ -280,7 +280,7 @@ final class SharedClient {
                 before -> String.valueOf(before == null ? 1 : Long.parseLong(before) + 1), timeout),
         answer ->
             swarm.isNew(
-                "an update is made of what was there last", "r " + answer.answer().value()));
+                "an update is based on the latest value", "r " + answer.answer().value()));
   }
 
   private void lock(Duration timeout) {
@@ -429,7 +429,7 @@ final class SharedClient {
     List<String> happened = facts.changes(WATCHED, after, revision);
     check(
         told.equals(happened),
-        "a watch tells each change once",
+        "a watch reports each change once",
         "after " + after + " until " + revision + ": " + told + " instead of " + happened);
     swarm.tells(machine.name(), revision);
   }

@@ -192,7 +192,7 @@ final class SharedFacts {
         (lock, place) ->
             check(
                 place < firstWaiting.getOrDefault(lock, Long.MAX_VALUE),
-                "who came first is served first",
+                "locks are granted in request order",
                 lock + ": " + claims));
   }
 
@@ -202,7 +202,7 @@ final class SharedFacts {
     BooleanSupplier held = holdings.remove(what + " " + token);
     check(
         held == null || !held.getAsBoolean(),
-        "what is free for others is nobody's",
+        "no client holds a lock or key that the group has released",
         what + " " + token + " was over, and its owner did not know");
   }
 
@@ -219,7 +219,7 @@ final class SharedFacts {
             || claims.values().stream().anyMatch(claimState -> claimState.token() == token);
     check(
         isThere || !held.getAsBoolean(),
-        "what is free for others is nobody's",
+        "no client holds a lock or key that the group has released",
         what + " " + token + " was over when its owner was told of it");
     if (isThere) {
       holdings.put(what + " " + token, held);

@@ -143,15 +143,15 @@ final class SharedSwarm {
   private void checkCalm() {
     List<String> forgotten = facts.forgotten(SharedClient.SERVICES);
     if (!forgotten.isEmpty()) {
-      throw cluster.world().violated("what nobody has any more is free", forgotten.toString());
+      throw cluster.world().violated("abandoned locks and keys are released", forgotten.toString());
     }
     for (String name : users()) {
       if (told(name) < facts.lastChange(SharedClient.WATCHED)) {
-        throw cluster.world().violated("a watch tells each change once", name + " lacks the last");
+        throw cluster.world().violated("a watch reports each change once", name + " lacks the last");
       }
     }
     if (clients.values().stream().filter(SharedClient::leads).count() != 1) {
-      throw cluster.world().violated("one leads by a latch", "in the calm");
+      throw cluster.world().violated("a latch has exactly one leader", "in the calm");
     }
   }
 

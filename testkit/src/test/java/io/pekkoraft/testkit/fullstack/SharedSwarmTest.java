@@ -37,7 +37,7 @@ class SharedSwarmTest {
       steps += result.steps();
     }
     System.out.println(counts + ", " + faults);
-    QualityFigures.of("Clients elsewhere, and what they share")
+    QualityFigures.of("Remote clients and structures")
         .add("seeds", SEEDS)
         .add("steps", steps)
         .add("requests", counts.values().stream().mapToLong(count -> count).sum())

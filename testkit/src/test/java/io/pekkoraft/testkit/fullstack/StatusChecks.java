@@ -94,10 +94,10 @@ final class StatusChecks {
       cluster.disks().takesPart(cluster.machine(name), now);
     }
     boolean tells = now.role() == RaftStatus.Role.FAILED || now.appliedIndex() >= applied;
-    require(name, now, "I8 what is applied is known", tells);
+    require(name, now, "I8 the status shows the current applied index", tells);
     cluster.disks().committed(cluster.machine(name), now.commitIndex());
     commits.indexes(run, 0, now.appliedIndex(), now.commitIndex(), now.lastIndex());
-    require(name, now, "I8 durable at most what is there", now.durableIndex() <= now.lastIndex());
+    require(name, now, "I8 the durable index never exceeds the last index", now.durableIndex() <= now.lastIndex());
     elections.inTerm(run, now.term());
     if (before != null) {
       commits.commitIndexMoved(run, before.commitIndex(), now.commitIndex());

@@ -120,13 +120,13 @@ class StatusChecksTest {
   void a_durable_index_above_the_last_index_is_detected() {
     long last = valid.lastIndex();
     report(at(valid.commitIndex(), valid.appliedIndex(), last + 1, last));
-    expect("I8 durable at most what is there");
+    expect("I8 the durable index never exceeds the last index");
   }
 
   @Test
   void a_stale_applied_index_is_detected() {
     checks.answered(ALONE, cluster.group(ALONE), valid.appliedIndex() + 1, valid);
-    expect("I8 what is applied is known");
+    expect("I8 the status shows the current applied index");
   }
 
   @Test

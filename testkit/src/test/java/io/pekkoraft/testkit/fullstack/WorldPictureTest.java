@@ -67,7 +67,7 @@ class WorldPictureTest {
       long[] arrow = arrows.get(i);
       assertThat(arrow[1]).isEqualTo(cluster.names().indexOf(sent.get(i).from().name()));
       assertThat(arrow[2]).isEqualTo(cluster.names().indexOf(sent.get(i).to().name()));
-      assertThat(arrow[4]).as("it leaves in a step").isNotNegative();
+      assertThat(arrow[4]).as("the step that sent the message").isNotNegative();
       if (arrow[5] == 1) {
         assertThat(arrow[6] - arrow[3]).isBetween(100_000L, 1_000_000L);
       }

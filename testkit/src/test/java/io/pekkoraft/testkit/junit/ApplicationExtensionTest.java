@@ -45,7 +45,7 @@ class ApplicationExtensionTest {
     @ApplicationTest(seeds = 3)
     void that_fails(ApplicationCluster cluster) {
       cluster.crash("b");
-      throw new AssertionError("as it has to");
+      throw new AssertionError("expected failure");
     }
 
     @ApplicationTest
@@ -89,13 +89,13 @@ class ApplicationExtensionTest {
     TestExecutionSummary summary = run("that_fails", "raft.seed", "17");
     assertThat(summary.getTestsFailedCount()).isEqualTo(1);
     Throwable failure = summary.getFailures().get(0).getException();
-    assertThat(failure).hasMessage("as it has to");
+    assertThat(failure).hasMessage("expected failure");
     assertThat(failure.getSuppressed()[0])
         .hasMessageContaining("seed 17")
         .hasMessageContaining("mvn test -Dtest='Story#that_fails' -Draft.seed=17")
         .hasMessageContaining("picture: ");
     assertThat(Files.readString(Pictures.file("Story-that_fails-17")))
-        .contains("as it has to", "is killed", "-Draft.seed=17");
+        .contains("expected failure", "is killed", "-Draft.seed=17");
   }
 
   @Test

@@ -51,7 +51,7 @@ class RaftExtensionTest {
   static final class HasToFail implements TestExecutionExceptionHandler {
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
-      assertThat(failure).hasMessage("as it has to");
+      assertThat(failure).hasMessage("expected failure");
       assertThat(failure.getSuppressed()[0])
           .hasMessageContaining("seed 42")
           .hasMessageContaining(
@@ -84,7 +84,7 @@ class RaftExtensionTest {
   @ExtendWith(HasToFail.class)
   void a_failure_names_its_seed_and_how_to_see_it_again(Cluster cluster) {
     cluster.awaitLeader();
-    throw new AssertionError("as it has to");
+    throw new AssertionError("expected failure");
   }
 
   @Test

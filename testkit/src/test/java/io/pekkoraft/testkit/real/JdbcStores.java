@@ -188,6 +188,6 @@ final class JdbcStores {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the cluster has got there").until(condition);
+    Waiting.await("the expected state of the group").until(condition);
   }
 }

@@ -92,7 +92,7 @@ class RealClusterTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the cluster has got there").until(condition);
+    Waiting.await("the expected state of the group").until(condition);
   }
 
   private static NodeId awaitLeader(RealCluster cluster) {

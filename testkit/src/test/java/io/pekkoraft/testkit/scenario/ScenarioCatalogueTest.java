@@ -74,7 +74,7 @@ class ScenarioCatalogueTest {
         (id, item) -> {
           boolean shown = files.containsKey(id) || !item.tests().isEmpty();
           assertThat(shown)
-              .as("%s is shown, waits or cannot happen", id)
+              .as("%s has either a test or a reason for having none", id)
               .isEqualTo(item.reason().isEmpty());
         });
     long waiting = count(items, WAITS);
