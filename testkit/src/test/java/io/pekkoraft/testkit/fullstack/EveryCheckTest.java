@@ -35,7 +35,7 @@ class EveryCheckTest {
           "StatusChecks");
 
   private static final List<String> TESTS =
-      List.of("ClientBreaks", "DiskChecksTest", "MessageChecksTest", "StatusChecksTest");
+      List.of("ClientBreaks", "DiskChecksTest", "ProtocolChecksTest", "StatusChecksTest");
 
   private static final Pattern NAME =
       Pattern.compile(

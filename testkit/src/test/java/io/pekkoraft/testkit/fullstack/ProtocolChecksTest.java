@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Each test forges invalid messages or results, and expects the matching invariant to be reported. */
-class MessageChecksTest {
+class ProtocolChecksTest {
   private static final long SENT = 77;
   private static final byte[] COMMAND = {7};
   private static final byte[] RESULT = {1};
