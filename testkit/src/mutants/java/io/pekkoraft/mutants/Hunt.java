@@ -133,7 +133,8 @@ final class Hunt {
   }
 
   /**
-   * Checks that a run passes without the mutant. These runs share their classes, so only one executes at a time. A run that has passed is not repeated.
+   * Checks that a run passes without the mutant. These runs share their classes, so only one
+   * executes at a time. A run that has passed is not repeated.
    *
    * @param failure runs the unchanged code, and returns null if that passes
    */

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A bug, described as a patch of the production source. The first line of a mutant's file is its title, and {@code key: value} lines follow. Each {@code file:} line is followed by hunks, which are separated by empty lines. As in a diff, removed lines start with a minus, added lines with a plus, and context lines with a space.
+ * A bug, described as a patch of the production source. The first line of a mutant's file is its
+ * title, and {@code key: value} lines follow. Each {@code file:} line is followed by hunks, which
+ * are separated by empty lines. As in a diff, removed lines start with a minus, added lines with a
+ * plus, and context lines with a space.
  *
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
@@ -125,7 +128,8 @@ record Mutant(
   /**
    * Returns the patched source of each file.
    *
-   * @throws AssertionError if a hunk does not match exactly once, which means that the mutant is outdated
+   * @throws AssertionError if a hunk does not match exactly once, which means that the mutant is
+   *     outdated
    */
   Map<String, String> sources() throws IOException {
     Map<String, String> sources = new LinkedHashMap<>();

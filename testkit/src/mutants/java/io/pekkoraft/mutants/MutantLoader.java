@@ -12,7 +12,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads an isolated copy of this project's classes, some of them patched. A mutant can therefore share a JVM with the real code and with other mutants, and the production code needs no hooks.
+ * Loads an isolated copy of this project's classes, some of them patched. A mutant can therefore
+ * share a JVM with the real code and with other mutants, and the production code needs no hooks.
  */
 final class MutantLoader extends ClassLoader {
   private static final String OWN = "io.pekkoraft.";

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * The random tests that can be run against a mutant. Each names a class that has a public constructor and implements {@code LongFunction<String>}. The function runs one seed, and returns a description of the failure, or null if the run passes.
+ * The random tests that can be run against a mutant. Each names a class that has a public
+ * constructor and implements {@code LongFunction<String>}. The function runs one seed, and returns
+ * a description of the failure, or null if the run passes.
  */
 enum Trial {
   /** A whole group of production roles on virtual time, under faults. */

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process started by a {@link Program}. The process and its descendants are killed on {@link #close}, or at the latest when this JVM exits.
+ * A process started by a {@link Program}. The process and its descendants are killed on {@link
+ * #close}, or at the latest when this JVM exits.
  */
 public final class RunningProgram implements AutoCloseable {
 

@@ -10,7 +10,8 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Waits in real time. Conditions are checked on the calling thread, at once and then every 20 ms. If a condition throws, the wait ends.
+ * Waits in real time. Conditions are checked on the calling thread, at once and then every 20 ms.
+ * If a condition throws, the wait ends.
  */
 public final class Waiting {
   /** The default timeout. Only a failing test waits this long. */
@@ -78,7 +79,8 @@ public final class Waiting {
   }
 
   /**
-   * Sleeps, to set the length of a fault or the pace of a load. Never use it to wait for something to happen. Returns early on an interrupt, and keeps the interrupt flag set.
+   * Sleeps, to set the length of a fault or the pace of a load. Never use it to wait for something
+   * to happen. Returns early on an interrupt, and keeps the interrupt flag set.
    */
   public static void letPass(Duration time) {
     letPassUntil(System.nanoTime() + time.toNanos());

@@ -40,7 +40,9 @@ class ShrinkerTest {
   void a_failing_run_is_shrunk_and_still_fails(String id) throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK, 50);
     assertThat(Long.parseLong(fields.get(1))).as("events").isLessThanOrEqualTo(FEW_EVENTS);
-    assertThat(fields.get(2)).as("the violation when the printed plan is replayed").isEqualTo(fields.get(0));
+    assertThat(fields.get(2))
+        .as("the violation when the printed plan is replayed")
+        .isEqualTo(fields.get(0));
   }
 
   /**
@@ -51,11 +53,14 @@ class ShrinkerTest {
   @ValueSource(strings = {"F16", "F17", "F19"})
   @Timeout(600) // generous, for a busy machine
   @EnabledIfSystemProperty(named = "raft.fullstack.shrink", matches = "true")
-  void a_failing_full_stack_run_is_shrunk_and_still_fails(String id)
-      throws IOException {
+  void a_failing_full_stack_run_is_shrunk_and_still_fails(String id) throws IOException {
     List<String> fields = shrunk(id, Trial.SHRINK_FULLSTACK, 20);
     String millis = fields.get(2).replaceAll(".*,millis=(\\d+),.*", "$1");
-    assertThat(Long.parseLong(millis)).as("the duration of the faults").isLessThanOrEqualTo(FEW_MILLIS);
-    assertThat(fields.get(4)).as("the violation when the printed plan is replayed").isEqualTo(fields.get(0));
+    assertThat(Long.parseLong(millis))
+        .as("the duration of the faults")
+        .isLessThanOrEqualTo(FEW_MILLIS);
+    assertThat(fields.get(4))
+        .as("the violation when the printed plan is replayed")
+        .isEqualTo(fields.get(0));
   }
 }

@@ -149,7 +149,8 @@ class ApplicationStateTest {
         .hasMessageContaining("the state of ");
   }
 
-  private static void assertReports(Supplier<StateMachine> machines, int commands, String headline) {
+  private static void assertReports(
+      Supplier<StateMachine> machines, int commands, String headline) {
     assertThatThrownBy(() -> run(machines, commands))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageStartingWith(headline)

@@ -28,7 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A group of three members that have elected a leader and applied three commands. Tests corrupt a member's memory, disk or messages, and expect the matching invariant to be reported.
+ * A group of three members that have elected a leader and applied three commands. Tests corrupt a
+ * member's memory, disk or messages, and expect the matching invariant to be reported.
  */
 final class BrokenGroup {
   final Simulator simulation = CheckedSimulator.of(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");

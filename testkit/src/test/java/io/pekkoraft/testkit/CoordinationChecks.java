@@ -7,7 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of singletons and leases against the simulator's global time (I30). Handlers of two instances never overlap while clocks stay within the drift bound. Fencing tokens are unique even beyond that bound.
+ * Checks the guarantees of singletons and leases against the simulator's global time (I30).
+ * Handlers of two instances never overlap while clocks stay within the drift bound. Fencing tokens
+ * are unique even beyond that bound.
  */
 final class CoordinationChecks {
 

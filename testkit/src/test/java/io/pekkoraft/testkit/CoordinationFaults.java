@@ -7,7 +7,8 @@ import io.pekkoraft.coordination.Pong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hooks that inject bugs into the coordination protocol, to show that the invariants detect them. This base class injects none.
+ * Hooks that inject bugs into the coordination protocol, to show that the invariants detect them.
+ * This base class injects none.
  */
 class CoordinationFaults {
 

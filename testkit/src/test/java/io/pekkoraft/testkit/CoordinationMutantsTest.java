@@ -110,7 +110,8 @@ class CoordinationMutantsTest {
             new CoordinationFaults() {
               @Override
               Pong received(Pong correct, @Nullable Pong before, long lastSentNanos) {
-                long term = before == null ? correct.term() : Math.max(before.term(), correct.term());
+                long term =
+                    before == null ? correct.term() : Math.max(before.term(), correct.term());
                 long counter = before == null ? correct.counter() : before.counter() + 1;
                 return pong(correct, term, counter, correct.echoNanos(), correct.provenAgeNanos());
               }

@@ -106,7 +106,8 @@ class CoordinationScenarioTest {
   }
 
   /**
-   * The leader's coordinator revokes the lease of an isolated holder. Before the command reaches the coordinator's own member, the network heals and another leader renews the lease.
+   * The leader's coordinator revokes the lease of an isolated holder. Before the command reaches
+   * the coordinator's own member, the network heals and another leader renews the lease.
    */
   static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
@@ -138,7 +139,10 @@ class CoordinationScenarioTest {
     assertThat(simulation.await(successor::isLeader, Duration.ofSeconds(20))).isTrue();
   }
 
-  /** Returns the time from the holder's crash to the successor's first message, or -1 if the holder does not have the requested role. */
+  /**
+   * Returns the time from the holder's crash to the successor's first message, or -1 if the holder
+   * does not have the requested role.
+   */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);
     Simulator simulation = world.simulation();

@@ -13,7 +13,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One random run of singletons and leases. Members suffer {@link RandomFaults}, and client machines are paused, crashed and cut off. After the faults end, every singleton must run again.
+ * One random run of singletons and leases. Members suffer {@link RandomFaults}, and client machines
+ * are paused, crashed and cut off. After the faults end, every singleton must run again.
  */
 final class CoordinationSwarm {
   private static final Duration FAULTS = Duration.ofSeconds(30);
@@ -221,7 +222,9 @@ final class CoordinationSwarm {
     }
   }
 
-  /** Isolates a singleton's host for a while, in one or both directions, so its lease can expire. */
+  /**
+   * Isolates a singleton's host for a while, in one or both directions, so its lease can expire.
+   */
   private void isolate(SessionMachine machine) {
     boolean deaf = random.nextInt(3) > 0;
     boolean mute = !deaf || random.nextBoolean();

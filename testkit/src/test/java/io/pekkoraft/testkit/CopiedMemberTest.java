@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member is moved by copying its data directory, and then its old process is started again. Two processes now have the same id, and each of the other members talks to one of them.
+ * A member is moved by copying its data directory, and then its old process is started again. Two
+ * processes now have the same id, and each of the other members talks to one of them.
  */
 class CopiedMemberTest {
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -95,7 +95,8 @@ class DeterminismTest {
 
   @Test
   void a_static_that_instances_share_is_found() {
-    assertDetects(SharedTotal::new, "at command 1 of 60", "the result of a second instance", "\"2\"");
+    assertDetects(
+        SharedTotal::new, "at command 1 of 60", "the result of a second instance", "\"2\"");
   }
 
   private static final class SharedTotal extends Words {

@@ -216,7 +216,8 @@ final class DowningSwarm {
   }
 
   /**
-   * Restarts the members in a new epoch, whose table has lost some or all changes. The simulated group cannot be restored, so commands undo those changes while the arbiters are inactive.
+   * Restarts the members in a new epoch, whose table has lost some or all changes. The simulated
+   * group cannot be restored, so commands undo those changes while the arbiters are inactive.
    */
   private void beginEpoch() {
     isRestoring = true;

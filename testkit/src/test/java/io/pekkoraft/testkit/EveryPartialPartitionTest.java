@@ -18,9 +18,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * Tries all 1,024 undirected graphs of the links between five members, each for 20 seconds.
  *
  * <ul>
- * <li>A leader that still reaches a quorum keeps its term and commits in every second (L7).
- * <li>Otherwise, if another member can win, a successor is elected in time and stays (L1, L2, L7). This runs once with equal logs, and once after a command that reached at most one follower.
- * <li>If no member can win, only safety is checked.
+ *   <li>A leader that still reaches a quorum keeps its term and commits in every second (L7).
+ *   <li>Otherwise, if another member can win, a successor is elected in time and stays (L1, L2,
+ *       L7). This runs once with equal logs, and once after a command that reached at most one
+ *       follower.
+ *   <li>If no member can win, only safety is checked.
  * </ul>
  *
  * <p>In the last two cases, the group must recover when the links heal (L1 to L5).
@@ -136,7 +138,9 @@ class EveryPartialPartitionTest {
       }
     }
 
-    /** Returns whether another member can win. If so, checks that a successor is elected and stays. */
+    /**
+     * Returns whether another member can win. If so, checks that a successor is elected and stays.
+     */
     boolean isLeaderReplaced() {
       boolean replaced = partition.canAnybodyWin();
       if (replaced) {

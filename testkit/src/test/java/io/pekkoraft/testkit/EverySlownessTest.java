@@ -33,7 +33,10 @@ class EverySlownessTest {
   private static final NodeSettings SETTINGS = Cluster.SETTINGS.with(TIMEOUT.dividedBy(4), TIMEOUT);
   private static final int SPEEDS = 4;
 
-  /** The time allowed for an election, in timeouts. A round lasts up to 16 timeouts, and a split vote costs one round. */
+  /**
+   * The time allowed for an election, in timeouts. A round lasts up to 16 timeouts, and a split
+   * vote costs one round.
+   */
   private static final int ELECTION_LIMIT = 300;
 
   /** How many timeouts a leader must last. This exceeds any round that could disrupt it. */
@@ -94,7 +97,8 @@ class EverySlownessTest {
   }
 
   /**
-   * The group elects a leader while its links and disks are slow, and then becomes fast again. Later rounds have the normal length, even after an outage.
+   * The group elects a leader while its links and disks are slow, and then becomes fast again.
+   * Later rounds have the normal length, even after an outage.
    */
   @Test
   void electing_a_leader_resets_the_length_of_rounds() {
@@ -208,7 +212,10 @@ class EverySlownessTest {
       }
     }
 
-    /** Allows one change of leader, because an election that was already running may depose the first. */
+    /**
+     * Allows one change of leader, because an election that was already running may depose the
+     * first.
+     */
     SimulatedMember awaitLastingLeader() {
       for (int leaders = 0; leaders < 2; leaders++) {
         must("a leader emerges", ELECTION_LIMIT, this::hasCommittedLeader);
@@ -229,9 +236,7 @@ class EverySlownessTest {
       return node.isLeader() && node.state().committed().term() == node.state().term();
     }
 
-    /**
-     * Cuts all links for a long time, and checks that rounds keep their normal length.
-     */
+    /** Cuts all links for a long time, and checks that rounds keep their normal length. */
     void outlastOutage() {
       for (int i = 0; i < 3; i++) {
         network.cut(i, (i + 1) % 3);

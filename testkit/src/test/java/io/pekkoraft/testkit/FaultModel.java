@@ -5,7 +5,8 @@ import io.pekkoraft.testkit.fault.StepKind;
 import java.util.List;
 
 /**
- * Lists the faults that the library must tolerate. Each row names the counters that show that the simulation injected the fault, or the other tests that cover it.
+ * Lists the faults that the library must tolerate. Each row names the counters that show that the
+ * simulation injected the fault, or the other tests that cover it.
  */
 final class FaultModel {
 
@@ -111,7 +112,8 @@ final class FaultModel {
           elsewhere("1.7 thousands of groups", "not in one group's simulation"));
 
   /**
-   * The situations that a full sweep must reach. The invariants prove nothing about a situation that never occurs.
+   * The situations that a full sweep must reach. The invariants prove nothing about a situation
+   * that never occurs.
    */
   static final List<Kind> SITUATIONS =
       List.of(

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * One random run of a group. A {@link Plan} gives the group's size and the schedule of faults. After the faults end, the group must recover.
+ * One random run of a group. A {@link Plan} gives the group's size and the schedule of faults.
+ * After the faults end, the group must recover.
  */
 public final class FaultSwarm {
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Random runs under faults. {@code -Draft.swarm.seeds=N} sets the number of seeds, {@code -Draft.seed.first=S} the first seed, and {@code -Draft.minutes=M} a duration. {@code -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, that selects the runs in which clients read continuously.
+ * Random runs under faults. {@code -Draft.swarm.seeds=N} sets the number of seeds, {@code
+ * -Draft.seed.first=S} the first seed, and {@code -Draft.minutes=M} a duration. {@code
+ * -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, that selects the runs in
+ * which clients read continuously.
  */
 @Tag("slow")
 class FaultSwarmTest {
@@ -30,7 +33,8 @@ class FaultSwarmTest {
   private static final int SHORT_SWEEP_SEEDS = 40;
 
   /**
-   * How often each class of faults must occur in a full sweep. Longer sweeps need one occurrence per {@link #SEEDS_PER_OCCURRENCE} seeds.
+   * How often each class of faults must occur in a full sweep. Longer sweeps need one occurrence
+   * per {@link #SEEDS_PER_OCCURRENCE} seeds.
    */
   private static final int MIN_OCCURRENCES = 10;
 

@@ -25,7 +25,9 @@ class ForwardedOnceTest {
   private final Cluster cluster = Cluster.of(3);
 
   /**
-   * A follower cannot apply a command, so it fetches a state that is ahead of its log. That state includes a request that the follower has forwarded. The request's entry arrives after the state, and the leader's reply is lost.
+   * A follower cannot apply a command, so it fetches a state that is ahead of its log. That state
+   * includes a request that the follower has forwarded. The request's entry arrives after the
+   * state, and the leader's reply is lost.
    */
   @Test
   void a_request_included_in_a_fetched_state_is_not_proposed_again() {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Checks L8: while one member's disk or state machine hangs, a healthy majority keeps committing, even when the writes exceed the log's size limit.
+ * Checks L8: while one member's disk or state machine hangs, a healthy majority keeps committing,
+ * even when the writes exceed the log's size limit.
  */
 final class HungMember {
   private static final int LOG_SIZES_WRITTEN = 6;
@@ -36,7 +37,8 @@ final class HungMember {
   void check() {
     awaitLostStates();
     SimulatedMember hung = chooseMember();
-    long healthy = simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
+    long healthy =
+        simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
     if (hung.isOut() || healthy < simulation.configuration().quorum()) {
       return;
     }
@@ -57,7 +59,8 @@ final class HungMember {
   }
 
   /**
-   * Waits until members that lost their databases have fetched a state. The member that is about to hang may be their only source.
+   * Waits until members that lost their databases have fetched a state. The member that is about to
+   * hang may be their only source.
    */
   private void awaitLostStates() {
     Invariants invariants = Invariants.of(simulation);
@@ -119,7 +122,8 @@ final class HungMember {
 
   private void write(SimulatedMember hung) {
     int bytes = Math.min(simulation.settings().maxCommandBytes(), MAX_COMMAND_BYTES);
-    long fullNanos = LOG_SIZES_WRITTEN * simulation.settings().retainedLogBytes() / bytes * GAP.toNanos();
+    long fullNanos =
+        LOG_SIZES_WRITTEN * simulation.settings().retainedLogBytes() / bytes * GAP.toNanos();
     long end = simulation.nowNanos() + Math.min(fullNanos, LONGEST_NANOS) + longestGapNanos();
     long committedNanos = simulation.nowNanos();
     List<Operation> open = new ArrayList<>();

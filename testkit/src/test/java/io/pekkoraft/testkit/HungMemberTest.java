@@ -172,9 +172,7 @@ class HungMemberTest {
     cluster.await("it leads", Duration.ofSeconds(5), () -> able.equals(cluster.leader()));
   }
 
-  /**
-   * Slows a member's state machine down, so that its backlog keeps growing.
-   */
+  /** Slows a member's state machine down, so that its backlog keeps growing. */
   private void slow(String name) {
     cluster.member(name).running().slowApply(1_000_000, 100_000_000);
   }

@@ -15,7 +15,10 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One random run with a copied data directory: a member either runs in two processes, or restarts from an old copy. Safety is guaranteed only after the other members have detected this, so the run first gives them time without faults. Random network faults follow, and then the group must recover.
+ * One random run with a copied data directory: a member either runs in two processes, or restarts
+ * from an old copy. Safety is guaranteed only after the other members have detected this, so the
+ * run first gives them time without faults. Random network faults follow, and then the group must
+ * recover.
  */
 final class IdentitySwarm {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -171,7 +174,10 @@ final class IdentitySwarm {
 
   // --- an older copy
 
-  /** Returns whether all members have stored this member's start. From then on, its acknowledgements count. */
+  /**
+   * Returns whether all members have stored this member's start. From then on, its acknowledgements
+   * count.
+   */
   private boolean allKnowStartOf(SimulatedMember member) {
     return simulation.nodes().stream()
             .flatMap(node -> node.disk().hardState().starts().stream())

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Shows that every invariant check can fail. Each case violates one invariant in a healthy group, and expects that invariant to be reported.
+ * Shows that every invariant check can fail. Each case violates one invariant in a healthy group,
+ * and expects that invariant to be reported.
  */
 class InvariantsTest {
   /** The classes that check the protocol's invariants. */

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With a large state, members retain log entries for an absent member, and commit their stores at different times. */
+/**
+ * With a large state, members retain log entries for an absent member, and commit their stores at
+ * different times.
+ */
 @Tag("slow")
 class KeptLogTest {
   private static final long LARGE = 1L << 30;

@@ -15,9 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Connects key-value clients to a simulated group, and checks their local reads.
- */
+/** Connects key-value clients to a simulated group, and checks their local reads. */
 final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
 
   /** The process and the applied index of a member's last local read. */
@@ -54,7 +52,8 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
   }
 
   @Override
-  public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Callback callback) {
+  public void ask(
+      SimulatedMember node, KeyValueRequest request, Duration timeout, Callback callback) {
     Operation[] operation = new Operation[1];
     operation[0] =
         simulation

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects bugs that are visible to clients. The linearizability search finds them from the clients' history alone, and {@link KeyValueOracle} compares replies with the commit order.
+ * Injects bugs that are visible to clients. The linearizability search finds them from the clients'
+ * history alone, and {@link KeyValueOracle} compares replies with the commit order.
  */
 @Tag("mutants")
 class KeyValueMutantsTest {
@@ -71,7 +72,10 @@ class KeyValueMutantsTest {
   }
 
   private static void readLocally(
-      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Callback callback) {
+      Asker<SimulatedMember> honest,
+      SimulatedMember node,
+      KeyValueRequest request,
+      Callback callback) {
     if (request instanceof KeyValueRequest.Get && node.isRunning()) {
       KeyValueMachine machine = KeyValueGroup.machineOf(node);
       callback.onOutcome(
@@ -87,11 +91,15 @@ class KeyValueMutantsTest {
     assertCaught(
         "sends again what may have been done",
         "not linearizable",
-        withFaultyClient(honest -> (node, request, callback) -> again(honest, node, request, callback)));
+        withFaultyClient(
+            honest -> (node, request, callback) -> again(honest, node, request, callback)));
   }
 
   private static void again(
-      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Callback callback) {
+      Asker<SimulatedMember> honest,
+      SimulatedMember node,
+      KeyValueRequest request,
+      Callback callback) {
     honest.ask(
         node,
         request,

@@ -21,7 +21,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random runs of a replicated key-value store with many clients, under faults. Each reply is checked against the commit order. Optionally, an independent search checks that the clients' history is linearizable.
+ * Random runs of a replicated key-value store with many clients, under faults. Each reply is
+ * checked against the commit order. Optionally, an independent search checks that the clients'
+ * history is linearizable.
  */
 final class KeyValueSwarm {
   private static final Duration FAULTS = Duration.ofSeconds(30);

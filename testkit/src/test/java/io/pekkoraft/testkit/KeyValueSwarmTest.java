@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Runs {@link KeyValueSwarm}, with the linearizability search on every eighth seed. {@code -Draft.keyvalue.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
+ * Runs {@link KeyValueSwarm}, with the linearizability search on every eighth seed. {@code
+ * -Draft.keyvalue.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class KeyValueSwarmTest {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member must flush its log before it commits its store. Recovery from a single member relies on that order. */
+/**
+ * A member must flush its log before it commits its store. Recovery from a single member relies on
+ * that order.
+ */
 @Tag("slow")
 class LogBeforeStoreTest {
   private static final int SNAPSHOT_EVERY = 50;

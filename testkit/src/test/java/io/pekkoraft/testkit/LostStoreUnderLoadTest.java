@@ -16,7 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One of three members is down, and another has lost its store. Every commit therefore needs the member that is still fetching the state. */
+/**
+ * One of three members is down, and another has lost its store. Every commit therefore needs the
+ * member that is still fetching the state.
+ */
 class LostStoreUnderLoadTest {
   private static final int RETAINED_LOG_BYTES = 16 << 10;
   private static final int COMMAND_BYTES = 1000;
@@ -75,7 +78,16 @@ class LostStoreUnderLoadTest {
     Duration heartbeat = Duration.ofMillis(100);
     NodeSettings settings =
         new NodeSettings(
-            heartbeat, Duration.ofSeconds(1), 0.1, 16, 1024, 4, 1024, 32 << 10, RETAINED_LOG_BYTES, 128);
+            heartbeat,
+            Duration.ofSeconds(1),
+            0.1,
+            16,
+            1024,
+            4,
+            1024,
+            32 << 10,
+            RETAINED_LOG_BYTES,
+            128);
     cluster = RaftTestKit.onDisk(Count::new).settings(settings).start();
     leader = cluster.awaitLeader();
     healing = cluster.others(leader).get(0);
@@ -97,7 +109,8 @@ class LostStoreUnderLoadTest {
       cluster.await("it is committed", TIMEOUT, operation::isCommitted);
       written++;
       cluster.elapse(20);
-      assertThat(cluster.member(healing).state().log().retainedBytes()).isLessThan(5 * RETAINED_LOG_BYTES);
+      assertThat(cluster.member(healing).state().log().retainedBytes())
+          .isLessThan(5 * RETAINED_LOG_BYTES);
     }
   }
 
@@ -116,6 +129,7 @@ class LostStoreUnderLoadTest {
   void a_restart_does_not_load_the_commands_that_have_piled_up() {
     write(200);
     restart();
-    assertThat(cluster.member(healing).state().log().retainedBytes()).isLessThan(5 * RETAINED_LOG_BYTES);
+    assertThat(cluster.member(healing).state().log().retainedBytes())
+        .isLessThan(5 * RETAINED_LOG_BYTES);
   }
 }

@@ -25,9 +25,11 @@ import org.junit.jupiter.api.Test;
 /**
  * Replaces three members by three others in one change (Raft 6).
  *
- * <p>The first test delivers each configuration entry in every order, and crashes the leader after each delivery. A committed change must survive, and the group must stay available.
+ * <p>The first test delivers each configuration entry in every order, and crashes the leader after
+ * each delivery. A committed change must survive, and the group must stay available.
  *
- * <p>In the second test, one candidate has the entry and another does not. Both campaign in the same term, and their vote requests are delivered in every order.
+ * <p>In the second test, one candidate has the entry and another does not. Both campaign in the
+ * same term, and their vote requests are delivered in every order.
  */
 @Tag("slow")
 class MembershipOrdersTest {
@@ -164,7 +166,9 @@ class MembershipOrdersTest {
   private record Ask(String from, String voter) {}
 
   /**
-   * Returns the expected winner, or an empty string. Each voter grants the first request it gets. A candidate needs two old voters under the old configuration, two new voters under the new one, and both under the joint one.
+   * Returns the expected winner, or an empty string. Each voter grants the first request it gets. A
+   * candidate needs two old voters under the old configuration, two new voters under the new one,
+   * and both under the joint one.
    */
   private static String winner(Step step, List<Ask> order) {
     Set<String> voted = new HashSet<>(List.of("b", "d"));

@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests membership changes (Raft 6, thesis 4) on the production roles. Ids such as C03 refer to {@code scenarios/catalogue.txt}. */
+/**
+ * Tests membership changes (Raft 6, thesis 4) on the production roles. Ids such as C03 refer to
+ * {@code scenarios/catalogue.txt}.
+ */
 class MembershipTest {
   private final Cluster cluster = Cluster.of(3);
 

@@ -28,9 +28,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/**
- * Drives one member by a script, which controls its network, disk, clock and peers.
- */
+/** Drives one member by a script, which controls its network, disk, clock and peers. */
 class NodeUnderTestTest {
   private static final LogPosition EMPTY = LogPosition.ZERO;
 

@@ -12,7 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks liveness while some links stay cut. A leader that still reaches a quorum must keep its term and keep committing (L7). Otherwise a successor must be elected in time, if any member can win (L1, L2).
+ * Checks liveness while some links stay cut. A leader that still reaches a quorum must keep its
+ * term and keep committing (L7). Otherwise a successor must be elected in time, if any member can
+ * win (L1, L2).
  */
 final class PartialPartition {
   private static final int SECONDS = 60;
@@ -97,7 +99,8 @@ final class PartialPartition {
   }
 
   /**
-   * Returns whether some member reaches a quorum whose logs are no newer than its own. If none does, Raft cannot guarantee a leader.
+   * Returns whether some member reaches a quorum whose logs are no newer than its own. If none
+   * does, Raft cannot guarantee a leader.
    */
   boolean canAnybodyWin() {
     return simulation.nodes().stream()
@@ -122,9 +125,7 @@ final class PartialPartition {
     return simulation.network().link(from.index(), to.index()).cut;
   }
 
-  /**
-   * Waits for a leader that reaches a quorum (L1), and for its first commit (L2).
-   */
+  /** Waits for a leader that reaches a quorum (L1), and for its first commit (L2). */
   SimulatedMember awaitLeader() {
     long begun = simulation.nowNanos();
     Duration longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());

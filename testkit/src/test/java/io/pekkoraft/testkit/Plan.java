@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The schedule of a random run, generated before the run starts. Each seed enables only some kinds of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as one line, edited and replayed, which is how failures are shrunk.
+ * The schedule of a random run, generated before the run starts. Each seed enables only some kinds
+ * of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as
+ * one line, edited and replayed, which is how failures are shrunk.
  *
- * @param seed determines the {@link SwarmSetup} and, together with {@code chance}, all delays and losses
+ * @param seed determines the {@link SwarmSetup} and, together with {@code chance}, all delays and
+ *     losses
  * @param chance normally 0; another value gives the same steps with different delays
  * @param members the size of the group
  * @param faultMicros the duration of the fault phase
@@ -112,7 +115,10 @@ record Plan(
     return losesDisks(seed) && steps.stream().anyMatch(step -> LOSSES.contains(step.kind()));
   }
 
-  /** Returns whether a step may depose the leader, which restarts the autopilot's wait for an absent member. */
+  /**
+   * Returns whether a step may depose the leader, which restarts the autopilot's wait for an absent
+   * member.
+   */
   private static boolean deposes(StepKind kind) {
     return kind == StepKind.TRANSFER || (kind.isFault() && kind != StepKind.WEATHER);
   }
@@ -159,7 +165,6 @@ record Plan(
       steps.add(new Step(at, kind, random.nextLong() & SEED_BITS));
     }
   }
-
 
   Plan with(List<Step> others) {
     return new Plan(seed, chance, members, faultMicros, partial, others);

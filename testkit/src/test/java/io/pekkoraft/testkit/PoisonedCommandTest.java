@@ -180,7 +180,8 @@ class PoisonedCommandTest {
                 cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
-    cluster.await("the successor has the entry", TIMEOUT, () -> cluster.status(successor).lastIndex() > last);
+    cluster.await(
+        "the successor has the entry", TIMEOUT, () -> cluster.status(successor).lastIndex() > last);
     cluster.elapse(50); // until the successor has flushed the entry
     assertThat(cluster.status(leader).commitIndex()).isEqualTo(last);
     cluster.crash(leader);
@@ -215,7 +216,10 @@ class PoisonedCommandTest {
     }
   }
 
-  /** The skip is allowed, because the leader and the isolated member are a majority whose snapshots do not include the command. */
+  /**
+   * The skip is allowed, because the leader and the isolated member are a majority whose snapshots
+   * do not include the command.
+   */
   @Test
   void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
     String leader = cluster.awaitLeader();

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Checks L10: in a healthy group, a preferred member becomes the leader and stays the leader, unless the autopilot reports a reason against it.
+ * Checks L10: in a healthy group, a preferred member becomes the leader and stays the leader,
+ * unless the autopilot reports a reason against it.
  */
 final class PreferredLeaders {
   private static final Duration STABLE = Duration.ofSeconds(10);

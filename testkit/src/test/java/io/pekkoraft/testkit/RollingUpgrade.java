@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * Upgrades the state machine during a random run. Members restart in random order with version 2 and later version 3, and are sometimes downgraded to version 1. After the faults, all members get the newest version, which must then take effect.
+ * Upgrades the state machine during a random run. Members restart in random order with version 2
+ * and later version 3, and are sometimes downgraded to version 1. After the faults, all members get
+ * the newest version, which must then take effect.
  */
 final class RollingUpgrade {
   private static final int ONE_OF = 19;

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs many seeds of {@link FaultSwarm} in parallel. Reports one failing seed for each violated invariant, and shrinks the first failure.
+ * Runs many seeds of {@link FaultSwarm} in parallel. Reports one failing seed for each violated
+ * invariant, and shrinks the first failure.
  */
 final class SeedRuns {
   private static final int THREADS = Integer.getInteger("raft.threads", 2);

@@ -14,7 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Simulated clients that use sessions. A client retries each command on random members until the outcome is known, even while an earlier attempt is in flight. Sometimes a client stays idle until its session expires.
+ * Simulated clients that use sessions. A client retries each command on random members until the
+ * outcome is known, even while an earlier attempt is in flight. Sometimes a client stays idle until
+ * its session expires.
  */
 final class SessionClients {
   private static final int CLIENTS = 3;

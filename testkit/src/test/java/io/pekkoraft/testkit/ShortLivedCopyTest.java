@@ -7,7 +7,10 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A copy of a member runs briefly, and the peers mistake it for the original. The original has never restarted. */
+/**
+ * A copy of a member runs briefly, and the peers mistake it for the original. The original has
+ * never restarted.
+ */
 class ShortLivedCopyTest {
   private final Cluster cluster = Cluster.of(3);
 

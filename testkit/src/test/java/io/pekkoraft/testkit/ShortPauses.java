@@ -5,7 +5,8 @@ import io.pekkoraft.testkit.engine.Simulator;
 import java.util.SplittableRandom;
 
 /**
- * Pauses members repeatedly and independently, as garbage collection does. Messages and timers wait until the pause ends.
+ * Pauses members repeatedly and independently, as garbage collection does. Messages and timers wait
+ * until the pause ends.
  */
 final class ShortPauses {
   private static final long NANOS_PER_MS = 1_000_000;

@@ -6,8 +6,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trial for mutants that runs one seed, and shrinks the run if it fails.
- * Loaded by name, see {@code Trial}.
+ * A trial for mutants that runs one seed, and shrinks the run if it fails. Loaded by name, see
+ * {@code Trial}.
  */
 public final class ShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(9);
@@ -17,7 +17,8 @@ public final class ShrinkTrial implements LongFunction<@Nullable String> {
   }
 
   /**
-   * Returns null if the seed passes. Otherwise returns three tab-separated fields: the violated invariant, the number of events in the shrunk run, and the invariant that a replay violates.
+   * Returns null if the seed passes. Otherwise returns three tab-separated fields: the violated
+   * invariant, the number of events in the shrunk run, and the invariant that a replay violates.
    */
   @Override
   public @Nullable String apply(long seed) {

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a failing plan by delta debugging. It reduces the members, kinds of faults, steps and time for as long as the same invariant is violated.
+ * Shrinks a failing plan by delta debugging. It reduces the members, kinds of faults, steps and
+ * time for as long as the same invariant is violated.
  */
 final class Shrinker {
   /** The target size of a run, which is small enough to read. */
@@ -206,8 +207,8 @@ final class Shrinker {
   }
 
   /**
-   * A step may matter only because removing it changes the later random delays. So the last
-   * steps are tried right after the first election, with many other delays.
+   * A step may matter only because removing it changes the later random delays. So the last steps
+   * are tried right after the first election, with many other delays.
    */
   private void lastStepsAlone() {
     Plan plan = best.plan();

@@ -13,7 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production {@link Holding} in one process. Its singletons handle messages continuously, and leases are acquired and released at random.
+ * Runs the production {@link Holding} in one process. Its singletons handle messages continuously,
+ * and leases are acquired and released at random.
  */
 final class SimulatedSession {
   private static final int SILENT_INTERVALS = 3;

@@ -13,7 +13,10 @@ import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A command cannot be skipped once the databases have committed it, even if no snapshot in the log records that commit. */
+/**
+ * A command cannot be skipped once the databases have committed it, even if no snapshot in the log
+ * records that commit.
+ */
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -73,7 +73,10 @@ class SnapshotUnderLoadTest {
   private final String follower = cluster.others(leader).get(0);
   private final List<Operation> operations = new ArrayList<>();
 
-  /** Crashes the follower, and writes until the leader has compacted the entries that the follower needs. Each message takes 5 ms. */
+  /**
+   * Crashes the follower, and writes until the leader has compacted the entries that the follower
+   * needs. Each message takes 5 ms.
+   */
   private void leaveFollowerBehind(int bytesPerSecond) {
     for (int from = 0; from < 3; from++) {
       for (int to = 0; to < 3; to++) {

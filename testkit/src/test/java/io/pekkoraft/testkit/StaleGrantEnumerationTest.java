@@ -30,7 +30,11 @@ import org.junit.jupiter.api.Test;
 /**
  * Checks every delivery order of the race in {@link StaleGrantTest}.
  *
- * <p>A follower has asked for pre-votes. Both the grants and some messages from the leader are in flight. Any of them may be lost, and a grant may be duplicated or belong to the previous round. A grant may count only if it belongs to the current round and arrives before any message from the leader (thesis 9.6). Each order runs in a new group, and is compared with {@link #expectsElection}.
+ * <p>A follower has asked for pre-votes. Both the grants and some messages from the leader are in
+ * flight. Any of them may be lost, and a grant may be duplicated or belong to the previous round. A
+ * grant may count only if it belongs to the current round and arrives before any message from the
+ * leader (thesis 9.6). Each order runs in a new group, and is compared with {@link
+ * #expectsElection}.
  */
 @Tag("sweep")
 class StaleGrantEnumerationTest {
@@ -79,7 +83,10 @@ class StaleGrantEnumerationTest {
     return false;
   }
 
-  /** A group in which b has begun its second pre-vote round. The network holds the grants of both rounds, and the leader's messages. */
+  /**
+   * A group in which b has begun its second pre-vote round. The network holds the grants of both
+   * rounds, and the leader's messages.
+   */
   private static final class Run {
     final Stage stage;
     final long term;
@@ -105,7 +112,9 @@ class StaleGrantEnumerationTest {
       stage.propose(LEADER, 16, Duration.ofSeconds(30), outcome -> {});
       must("b starts a pre-vote", stage.await(this::isPreCandidate, Duration.ofSeconds(2)));
       firstRound = latestRound();
-      must("b starts a second pre-vote", stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
+      must(
+          "b starts a second pre-vote",
+          stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
       stage.cluster().elapse(Duration.ofMillis(3));
       term = stage.cluster().term(ASKER);
       onDisk = stage.cluster().member(ASKER).disk().hardState();
@@ -209,7 +218,10 @@ class StaleGrantEnumerationTest {
     return promoted;
   }
 
-  /** Runs each distinct order of each subset of the remaining messages. Counts the runs without an election in {@code counts[0]}, and the others in {@code counts[1]}. */
+  /**
+   * Runs each distinct order of each subset of the remaining messages. Counts the runs without an
+   * election in {@code counts[0]}, and the others in {@code counts[1]}.
+   */
   private static void enumerate(
       int size, List<InFlight> chosen, SortedMap<InFlight, Integer> left, long[] counts) {
     counts[play(size, chosen) ? 1 : 0]++;
@@ -258,7 +270,12 @@ class StaleGrantEnumerationTest {
   private static long[] ofThreeMembers() {
     return sum(
         enumerate(
-            3, InFlight.GRANT_C, InFlight.GRANT_C, InFlight.OLD_GRANT_C, InFlight.HEARTBEAT, InFlight.APPEND),
+            3,
+            InFlight.GRANT_C,
+            InFlight.GRANT_C,
+            InFlight.OLD_GRANT_C,
+            InFlight.HEARTBEAT,
+            InFlight.APPEND),
         enumerate(
             3,
             InFlight.GRANT_C,
@@ -271,7 +288,12 @@ class StaleGrantEnumerationTest {
   private static long[] ofFiveMembers() {
     return sum(
         enumerate(
-            5, InFlight.GRANT_C, InFlight.GRANT_D, InFlight.GRANT_E, InFlight.HEARTBEAT, InFlight.APPEND),
+            5,
+            InFlight.GRANT_C,
+            InFlight.GRANT_D,
+            InFlight.GRANT_E,
+            InFlight.HEARTBEAT,
+            InFlight.APPEND),
         enumerate(
             5,
             InFlight.GRANT_C,
@@ -280,7 +302,12 @@ class StaleGrantEnumerationTest {
             InFlight.OLD_GRANT_D,
             InFlight.HEARTBEAT),
         enumerate(
-            5, InFlight.GRANT_C, InFlight.GRANT_C, InFlight.GRANT_D, InFlight.OLD_GRANT_D, InFlight.APPEND),
+            5,
+            InFlight.GRANT_C,
+            InFlight.GRANT_C,
+            InFlight.GRANT_D,
+            InFlight.OLD_GRANT_D,
+            InFlight.APPEND),
         enumerate(
             5,
             InFlight.GRANT_C,

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * A stale pre-vote grant must not start an election that disrupts a live leader (thesis 9.6).
  *
- * <p>A follower times out and asks for pre-votes. Before the deciding grant arrives, a message from the leader does. That message ends the pre-vote round, so the follower must ignore the remaining grants. {@link StaleGrantEnumerationTest} checks all delivery orders.
+ * <p>A follower times out and asks for pre-votes. Before the deciding grant arrives, a message from
+ * the leader does. That message ends the pre-vote round, so the follower must ignore the remaining
+ * grants. {@link StaleGrantEnumerationTest} checks all delivery orders.
  */
 @ExtendWith(PictureExtension.class)
 class StaleGrantTest {

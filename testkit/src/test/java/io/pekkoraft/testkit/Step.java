@@ -3,7 +3,8 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.testkit.fault.StepKind;
 
 /**
- * One fault or client action in a random run. Each step has its own seed, so removing earlier steps does not shift its random numbers. That allows a failing run to be shrunk.
+ * One fault or client action in a random run. Each step has its own seed, so removing earlier steps
+ * does not shift its random numbers. That allows a failing run to be shrunk.
  *
  * @param atMicros virtual microseconds since the start
  * @param seed at most 32 bits

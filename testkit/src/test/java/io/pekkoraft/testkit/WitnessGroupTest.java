@@ -157,7 +157,8 @@ class WitnessGroupTest {
     Configuration present = cluster.configuration();
     Member witness = cluster.member("c").member();
     Member full = new Member(witness.id(), witness.incarnation(), witness.address());
-    assertRefused(leader, present.withVoter(full), "c is a witness, which has no commands: remove it");
+    assertRefused(
+        leader, present.withVoter(full), "c is a witness, which has no commands: remove it");
     assertRefused(
         leader,
         present.without(cluster.member(other(leader)).id()),

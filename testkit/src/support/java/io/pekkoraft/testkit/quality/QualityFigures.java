@@ -18,7 +18,11 @@ import java.util.Locale;
  *     .write();
  * }</pre>
  *
- * <p>This writes {@code target/quality/COLUMN/mutants.txt} in the module. The first line is the heading, and the others have the form {@code measure = value}. A module without access to this class writes such a file itself. Each test class should use its own heading: if two files have the same name, the report uses the newer one. COLUMN is the system property {@code raft.quality.column}, which is {@code verify} unless a profile sets {@code soak}.
+ * <p>This writes {@code target/quality/COLUMN/mutants.txt} in the module. The first line is the
+ * heading, and the others have the form {@code measure = value}. A module without access to this
+ * class writes such a file itself. Each test class should use its own heading: if two files have
+ * the same name, the report uses the newer one. COLUMN is the system property {@code
+ * raft.quality.column}, which is {@code verify} unless a profile sets {@code soak}.
  *
  * <p>{@code bin/quality-report} prints the figures of all modules.
  */

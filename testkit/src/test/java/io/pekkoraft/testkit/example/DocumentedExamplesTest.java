@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the examples in the documentation match their sources. {@code -Draft.docs=write} puts the
- * examples into the pages.
+ * Checks that the examples in the documentation match their sources. {@code -Draft.docs=write} puts
+ * the examples into the pages.
  */
 class DocumentedExamplesTest {
   private static final Pattern SHOWN =

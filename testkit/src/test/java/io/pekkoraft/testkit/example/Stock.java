@@ -17,7 +17,9 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the quantity of each article in an H2 MVStore. A command such as {@code bolt 12} adds to the quantity, or subtracts if the number is negative. A query names an article, and returns its quantity.
+ * Keeps the quantity of each article in an H2 MVStore. A command such as {@code bolt 12} adds to
+ * the quantity, or subtracts if the number is negative. A query names an article, and returns its
+ * quantity.
  */
 final class Stock implements StateMachine, DurableState, AutoCloseable {
   private static final String PLACE = "place";
@@ -28,7 +30,8 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
   private final MVMap<String, byte[]> places;
 
   /**
-   * Disables H2's automatic commits, by time and by size. Applied commands must reach the disk only through {@link #commit}.
+   * Disables H2's automatic commits, by time and by size. Applied commands must reach the disk only
+   * through {@link #commit}.
    */
   Stock(Path file) {
     store =
@@ -104,7 +107,10 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
     }
   }
 
-  /** Commits in batches, because the snapshot may be large. {@link #rollback} discards the batches unless {@link #commit} has followed them. */
+  /**
+   * Commits in batches, because the snapshot may be large. {@link #rollback} discards the batches
+   * unless {@link #commit} has followed them.
+   */
   @Override
   public void restore(InputStream in) throws IOException {
     places.clear();

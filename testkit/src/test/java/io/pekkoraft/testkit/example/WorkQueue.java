@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A queue of tasks for workers. The commands are {@code add TASK}, {@code take}, which returns a task, and {@code done TASK}. A taken task returns to the queue if it is not done within a minute, or if the worker's session ends.
+ * A queue of tasks for workers. The commands are {@code add TASK}, {@code take}, which returns a
+ * task, and {@code done TASK}. A taken task returns to the queue if it is not done within a minute,
+ * or if the worker's session ends.
  */
 final class WorkQueue implements StateMachine {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

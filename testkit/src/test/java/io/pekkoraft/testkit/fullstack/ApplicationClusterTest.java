@@ -138,7 +138,9 @@ class ApplicationClusterTest {
 
   private record Question(ActorRef<String> replyTo) {}
 
-  /** Asks an actor that replies after a second. Returns the reply time plus the run's trace hash. */
+  /**
+   * Asks an actor that replies after a second. Returns the reply time plus the run's trace hash.
+   */
   private static long answeredAfterNanos() {
     List<ActorRef<Question>> actors = new ArrayList<>();
     ApplicationCluster cluster =

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Breaks connections between processes, or silently drops their traffic in one or both directions, as a firewall does after losing its state. The processes must reconnect.
+ * Breaks connections between processes, or silently drops their traffic in one or both directions,
+ * as a firewall does after losing its state. The processes must reconnect.
  */
 final class BrokenConnections {
   private final FullStackFaults faults;

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A simulated directory cannot be removed. It counts as deleted once no crash can bring any of its files back. */
+/**
+ * A simulated directory cannot be removed. It counts as deleted once no crash can bring any of its
+ * files back.
+ */
 class EmptiedDirectoryTest {
   @Test
   void a_directory_is_there_until_the_deletion_of_its_last_file_is_durable() throws IOException {

@@ -14,7 +14,8 @@ import org.apache.pekko.persistence.PersistentRepr;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * A journal plugin that wraps the write-ahead log and injects a {@link Fault}. Write faults begin after a configured number of writes. Pekko Persistence creates the plugin from {@link #config}.
+ * A journal plugin that wraps the write-ahead log and injects a {@link Fault}. Write faults begin
+ * after a configured number of writes. Pekko Persistence creates the plugin from {@link #config}.
  */
 public final class FaultyJournal extends AbstractActor {
   enum Fault {

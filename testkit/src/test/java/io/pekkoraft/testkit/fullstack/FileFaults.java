@@ -13,7 +13,9 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Damages or deletes the files of stopped members. The loss is permanent, so only a minority is ever affected. A member that has lost data must fail and report why. After harmless damage, a member may continue.
+ * Damages or deletes the files of stopped members. The loss is permanent, so only a minority is
+ * ever affected. A member that has lost data must fail and report why. After harmless damage, a
+ * member may continue.
  */
 final class FileFaults {
   private static final long RETRY_MILLIS = 300;

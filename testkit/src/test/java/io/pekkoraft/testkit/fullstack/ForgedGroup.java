@@ -34,7 +34,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three machines, a, b and c, that run no members. Tests forge their disk contents and messages, to exercise the full-stack checks.
+ * Three machines, a, b and c, that run no members. Tests forge their disk contents and messages, to
+ * exercise the full-stack checks.
  */
 final class ForgedGroup {
   /** Four entries of term 1. */

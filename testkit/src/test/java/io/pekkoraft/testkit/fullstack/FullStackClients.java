@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects key-value clients to a full-stack group. A request is indeterminate if its process ends or is paused before replying. Any other request must be answered by its deadline (L5).
+ * Connects key-value clients to a full-stack group. A request is indeterminate if its process ends
+ * or is paused before replying. Any other request must be answered by its deadline (L5).
  */
 final class FullStackClients implements KeyValueClients.Group<String> {
   private static final int MAX_PADDING = 300;

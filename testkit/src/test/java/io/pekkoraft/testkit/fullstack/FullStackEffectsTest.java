@@ -55,7 +55,10 @@ class FullStackEffectsTest {
     public void restore(InputStream in) {}
   }
 
-  /** Commits a mail, and returns its expected id and text. The id's prefix encodes epoch 1 and term 1. */
+  /**
+   * Commits a mail, and returns its expected id and text. The id's prefix encodes epoch 1 and term
+   * 1.
+   */
   private static String commit(FullStackCluster cluster, String mail) {
     long index = cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index();
     return "9e3779b97f4a7c16-" + index + "-0 " + mail;

@@ -68,7 +68,8 @@ public enum FullStackFault {
   }
 
   /**
-   * Returns whether this fault has a separate random generator and schedule. Adding such a kind does not change the runs that do not use it.
+   * Returns whether this fault has a separate random generator and schedule. Adding such a kind
+   * does not change the runs that do not use it.
    */
   boolean isScheduledSeparately() {
     return compareTo(DAMAGE) >= 0;

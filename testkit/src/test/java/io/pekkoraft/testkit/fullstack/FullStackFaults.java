@@ -14,9 +14,7 @@ final class FullStackFaults {
   /** At a loss rate of 2%, only one run in 24,000 loses none of this many messages. */
   private static final int ENOUGH_MESSAGES = 500;
 
-  /**
-   * Limits the wait for a storage call, because a failed or idle member does not use its disk.
-   */
+  /** Limits the wait for a storage call, because a failed or idle member does not use its disk. */
   private static final Duration POWER_LOSS_TIMEOUT = Duration.ofSeconds(1);
 
   private final FullStackCluster cluster;
@@ -58,7 +56,8 @@ final class FullStackFaults {
   }
 
   /**
-   * Returns the planned faults that never occurred. Ignores the loss of unflushed data, which depends on timing, and message faults in runs with few messages.
+   * Returns the planned faults that never occurred. Ignores the loss of unflushed data, which
+   * depends on timing, and message faults in runs with few messages.
    */
   List<FullStackFault> missing() {
     return counts.entrySet().stream()

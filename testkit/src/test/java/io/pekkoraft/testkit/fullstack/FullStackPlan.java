@@ -7,7 +7,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * The parameters of a random full-stack run. Each seed enables only some kinds of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as one line, shrunk and replayed.
+ * The parameters of a random full-stack run. Each seed enables only some kinds of faults, so that
+ * those kinds are explored in depth (swarm testing). A plan can be printed as one line, shrunk and
+ * replayed.
  *
  * @param seed determines the workload and, together with {@code chance}, all random choices
  * @param chance normally 0; another value gives a different run with the same parameters
@@ -38,7 +40,8 @@ record FullStackPlan(
     SplittableRandom apart = new SplittableRandom(~seed);
     Set<FullStackFault> faults = EnumSet.noneOf(FullStackFault.class);
     for (FullStackFault fault : FullStackFault.values()) {
-      boolean drawn = fault.isScheduledSeparately() ? apart.nextInt(SELDOM) == 0 : random.nextBoolean();
+      boolean drawn =
+          fault.isScheduledSeparately() ? apart.nextInt(SELDOM) == 0 : random.nextBoolean();
       boolean possible = members > 1 || !fault.needsOthers();
       if (drawn && possible) {
         faults.add(fault);

@@ -8,7 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a failing plan. It reduces the kinds of faults, the clients and the time for as long as the same invariant is violated. Any change gives a different run, so each candidate gets several attempts.
+ * Shrinks a failing plan. It reduces the kinds of faults, the clients and the time for as long as
+ * the same invariant is violated. Any change gives a different run, so each candidate gets several
+ * attempts.
  */
 final class FullStackShrinker {
   private static final int CHANCES = 3;

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests members with failing or slow storage, and the recovery of a long log. As in all full-stack tests, each member's messages are checked against its disk.
+ * Tests members with failing or slow storage, and the recovery of a long log. As in all full-stack
+ * tests, each member's messages are checked against its disk.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

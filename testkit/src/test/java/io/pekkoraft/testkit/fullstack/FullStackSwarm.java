@@ -20,7 +20,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One random full-stack run of a replicated key-value store. The plan's faults are injected for a while, and then the group must recover. The clients' history must be linearizable.
+ * One random full-stack run of a replicated key-value store. The plan's faults are injected for a
+ * while, and then the group must recover. The clients' history must be linearizable.
  */
 public final class FullStackSwarm {
   private static final Duration CALM = Duration.ofSeconds(20);
@@ -203,7 +204,9 @@ public final class FullStackSwarm {
     }
   }
 
-  /** Restarts a member with version 2. A member that is down or stopping gets it at its next start. */
+  /**
+   * Restarts a member with version 2. A member that is down or stopping gets it at its next start.
+   */
   private void upgrade(String name) {
     cluster.upgrade(name, () -> stateMachine(2));
     if (cluster.isRunning(name)
@@ -249,7 +252,8 @@ public final class FullStackSwarm {
   }
 
   /**
-   * Checks L1 to L4 for the members with intact files: a leader is elected soon and in few terms, a command commits through each member, and all members converge.
+   * Checks L1 to L4 for the members with intact files: a leader is elected soon and in few terms, a
+   * command commits through each member, and all members converge.
    */
   private void recover() {
     long termBefore = cluster.checks().highestTerm();

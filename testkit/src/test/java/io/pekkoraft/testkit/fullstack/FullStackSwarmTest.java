@@ -20,7 +20,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Random full-stack runs. {@code -Draft.fullstack.seeds=N} sets the number of seeds, {@code -Draft.fullstack.seed.first=S} the first seed, and {@code -Draft.fullstack.faults=DAMAGE+WIPE} the kinds of faults. A failing run is shrunk for up to a minute. Both the original and the shrunk run get a picture and a replay command.
+ * Random full-stack runs. {@code -Draft.fullstack.seeds=N} sets the number of seeds, {@code
+ * -Draft.fullstack.seed.first=S} the first seed, and {@code -Draft.fullstack.faults=DAMAGE+WIPE}
+ * the kinds of faults. A failing run is shrunk for up to a minute. Both the original and the shrunk
+ * run get a picture and a replay command.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")

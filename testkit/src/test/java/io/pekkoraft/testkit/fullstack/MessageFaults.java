@@ -16,7 +16,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends members corrupted copies of recent messages. A copy with a foreign header, and sometimes a much higher term, must be dropped and reported by the member. Malformed bytes must be rejected by the serializer.
+ * Sends members corrupted copies of recent messages. A copy with a foreign header, and sometimes a
+ * much higher term, must be dropped and reported by the member. Malformed bytes must be rejected by
+ * the serializer.
  */
 final class MessageFaults {
   private static final EnvelopeSerializer CODEC = new EnvelopeSerializer();

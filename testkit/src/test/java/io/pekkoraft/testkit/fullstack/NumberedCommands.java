@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Wraps a state machine. Each command is prefixed with a number, to make it unique, and with padding, to make the log grow. The wrapped state machine sees neither.
+ * Wraps a state machine. Each command is prefixed with a number, to make it unique, and with
+ * padding, to make the log grow. The wrapped state machine sees neither.
  */
 final class NumberedCommands implements StateMachine {
   private static final int HEAD = Long.BYTES + Short.BYTES;
@@ -23,7 +24,8 @@ final class NumberedCommands implements StateMachine {
   }
 
   /**
-   * @param version the newest supported version; from version 2 on, snapshots start with their version
+   * @param version the newest supported version; from version 2 on, snapshots start with their
+   *     version
    */
   NumberedCommands(StateMachine inner, boolean quick, int version) {
     this.inner = inner;

@@ -21,7 +21,9 @@ import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each test forges invalid messages or results, and expects the matching invariant to be reported. */
+/**
+ * Each test forges invalid messages or results, and expects the matching invariant to be reported.
+ */
 class ProtocolChecksTest {
   private static final long SENT = 77;
   private static final byte[] COMMAND = {7};

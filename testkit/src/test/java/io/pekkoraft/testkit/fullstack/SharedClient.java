@@ -30,7 +30,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workload of one process in a {@link SharedSwarm}. It sends random requests to the replicated structures, and checks the replies against {@link SharedFacts}.
+ * The workload of one process in a {@link SharedSwarm}. It sends random requests to the replicated
+ * structures, and checks the replies against {@link SharedFacts}.
  */
 final class SharedClient {
   static final String SERVICES = "services/";
@@ -279,8 +280,7 @@ final class SharedClient {
             .update(
                 before -> String.valueOf(before == null ? 1 : Long.parseLong(before) + 1), timeout),
         answer ->
-            swarm.isNew(
-                "an update is based on the latest value", "r " + answer.answer().value()));
+            swarm.isNew("an update is based on the latest value", "r " + answer.answer().value()));
   }
 
   private void lock(Duration timeout) {

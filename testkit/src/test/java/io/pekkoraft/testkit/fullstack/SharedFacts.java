@@ -25,7 +25,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how {@link Structures} changes with each entry, and checks the clients' observations against that record. The first member to apply an entry supplies its state. Changes are found by comparing the keys before and after each entry, so the check of watches is independent of the group's own change history.
+ * Records how {@link Structures} changes with each entry, and checks the clients' observations
+ * against that record. The first member to apply an entry supplies its state. Changes are found by
+ * comparing the keys before and after each entry, so the check of watches is independent of the
+ * group's own change history.
  */
 final class SharedFacts {
   /** Identifies an owner that holds a permit or waits for one. */

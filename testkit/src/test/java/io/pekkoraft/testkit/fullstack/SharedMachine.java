@@ -13,7 +13,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A state machine that embeds {@link Structures}, and counts all other commands. It reports each step to {@link SharedFacts}.
+ * A state machine that embeds {@link Structures}, and counts all other commands. It reports each
+ * step to {@link SharedFacts}.
  */
 final class SharedMachine implements StateMachine {
   private final SharedFacts facts;

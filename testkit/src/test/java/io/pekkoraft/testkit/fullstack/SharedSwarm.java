@@ -36,7 +36,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One random run of five processes that share maps, locks and other structures. Three are members, and two are remote clients. With an even seed, one of those two joins the group instead, and replaces a member. All processes send requests continuously under faults. After the faults, no lock or ephemeral key may remain without an owner.
+ * One random run of five processes that share maps, locks and other structures. Three are members,
+ * and two are remote clients. With an even seed, one of those two joins the group instead, and
+ * replaces a member. All processes send requests continuously under faults. After the faults, no
+ * lock or ephemeral key may remain without an owner.
  */
 final class SharedSwarm {
   static final Duration TIME_TO_LIVE = Duration.ofMillis(1_500);
@@ -147,7 +150,9 @@ final class SharedSwarm {
     }
     for (String name : users()) {
       if (told(name) < facts.lastChange(SharedClient.WATCHED)) {
-        throw cluster.world().violated("a watch reports each change once", name + " lacks the last");
+        throw cluster
+            .world()
+            .violated("a watch reports each change once", name + " lacks the last");
       }
     }
     if (clients.values().stream().filter(SharedClient::leads).count() != 1) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs remote clients and the replicated structures under random faults. {@code -Draft.shared.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
+ * Runs remote clients and the replicated structures under random faults. {@code
+ * -Draft.shared.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @ExtendWith(QuietLog.class)
 class SharedSwarmTest {

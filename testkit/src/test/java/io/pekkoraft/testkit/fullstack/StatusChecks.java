@@ -14,7 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls and checks the status of every member. Between restarts, the term and the commit index never decrease, and the applied index is current (I8). Committed entries are on the disks of a majority (I7). A failed member reports a cause, and takes no further part in the group (I28).
+ * Polls and checks the status of every member. Between restarts, the term and the commit index
+ * never decrease, and the applied index is current (I8). Committed entries are on the disks of a
+ * majority (I7). A failed member reports a cause, and takes no further part in the group (I28).
  */
 final class StatusChecks {
   private static final long GAP_NANOS = 200_000_000;
@@ -73,7 +75,8 @@ final class StatusChecks {
   }
 
   /**
-   * @param applied the state machine's applied index when the status was requested, which the member must already know
+   * @param applied the state machine's applied index when the status was requested, which the
+   *     member must already know
    */
   void answered(String name, RaftGroup group, long applied, RaftStatus now) {
     if (now.reason().startsWith(SILENT)) {
@@ -97,7 +100,11 @@ final class StatusChecks {
     require(name, now, "I8 the status shows the current applied index", tells);
     cluster.disks().committed(cluster.machine(name), now.commitIndex());
     commits.indexes(run, 0, now.appliedIndex(), now.commitIndex(), now.lastIndex());
-    require(name, now, "I8 the durable index never exceeds the last index", now.durableIndex() <= now.lastIndex());
+    require(
+        name,
+        now,
+        "I8 the durable index never exceeds the last index",
+        now.durableIndex() <= now.lastIndex());
     elections.inTerm(run, now.term());
     if (before != null) {
       commits.commitIndexMoved(run, before.commitIndex(), now.commitIndex());
@@ -119,7 +126,8 @@ final class StatusChecks {
   }
 
   /**
-   * Returns whether a message only carries results of entries that were committed before the member failed. A lagging state machine may still send those, and they remain valid.
+   * Returns whether a message only carries results of entries that were committed before the member
+   * failed. A lagging state machine may still send those, and they remain valid.
    */
   static boolean isKnownResult(PeerMessage message, @Nullable RaftStatus failed) {
     return failed != null

@@ -13,7 +13,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated clients of a {@link KeyValueMachine} that record their history. Each client sends one operation at a time to a random member. An operation that was certainly not done is retried, and one with an unknown outcome is abandoned. All code runs on the simulation's thread.
+ * Simulated clients of a {@link KeyValueMachine} that record their history. Each client sends one
+ * operation at a time to a random member. An operation that was certainly not done is retried, and
+ * one with an unknown outcome is abandoned. All code runs on the simulation's thread.
  *
  * @param <M> the type that identifies a member
  */
@@ -80,7 +82,8 @@ public final class KeyValueClients<M> {
     this.keys = new RotatingKeys("k", keysAtOnce, OPERATIONS_OF_A_KEY, OPEN_OF_A_KEY);
     this.gapNanos = random.nextLong(mostGapNanos / 60, mostGapNanos);
     Duration timeout = Duration.ofMillis(random.nextLong(200, 4_000));
-    this.asker = asker.apply((member, request, callback) -> group.ask(member, request, timeout, callback));
+    this.asker =
+        asker.apply((member, request, callback) -> group.ask(member, request, timeout, callback));
   }
 
   public void start() {

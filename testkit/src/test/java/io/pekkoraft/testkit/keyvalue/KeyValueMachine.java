@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated key-value store. It deliberately shares no logic with the specification that checks it.
+ * A replicated key-value store. It deliberately shares no logic with the specification that checks
+ * it.
  */
 public class KeyValueMachine implements StateMachine {
   private final TreeMap<String, String> values = new TreeMap<>();

@@ -1,5 +1,6 @@
 /**
- * A replicated key-value store and its clients. Both the protocol simulation and the full-stack simulation use them to check linearizability.
+ * A replicated key-value store and its clients. Both the protocol simulation and the full-stack
+ * simulation use them to check linearizability.
  */
 @InternalApi
 @NullMarked

@@ -23,7 +23,8 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory leases that fulfil the contract, unless a {@link Fault} is injected. A periodic tick both advances the clock and renews the leases, so a slow test machine cannot make a lease expire.
+ * In-memory leases that fulfil the contract, unless a {@link Fault} is injected. A periodic tick
+ * both advances the clock and renews the leases, so a slow test machine cannot make a lease expire.
  */
 final class MemoryLeases implements LeaseHarness, AutoCloseable {
 

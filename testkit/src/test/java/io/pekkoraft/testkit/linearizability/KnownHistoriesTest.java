@@ -215,7 +215,9 @@ class KnownHistoriesTest {
 
   @Test
   void a_write_to_one_key_does_not_explain_a_read_of_another() {
-    bad(completed(1, 2, "c1", new Put("x", "a"), DONE), completed(3, 4, "c1", new Get("y"), new Value("a")));
+    bad(
+        completed(1, 2, "c1", new Put("x", "a"), DONE),
+        completed(3, 4, "c1", new Get("y"), new Value("a")));
   }
 
   @Test

@@ -11,7 +11,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates histories that are linearizable by construction. Each operation takes effect at one moment between its call and its return. A failed operation has no effect, and one with an unknown outcome may have none.
+ * Generates histories that are linearizable by construction. Each operation takes effect at one
+ * moment between its call and its return. A failed operation has no effect, and one with an unknown
+ * outcome may have none.
  */
 final class RandomHistories {
   private final SplittableRandom random;

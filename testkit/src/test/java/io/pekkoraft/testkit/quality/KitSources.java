@@ -13,7 +13,8 @@ public final class KitSources {
   /**
    * Returns the source of a class.
    *
-   * @param name the simple name, optionally with its parent directories, as in {@code engine/Simulator}
+   * @param name the simple name, optionally with its parent directories, as in {@code
+   *     engine/Simulator}
    */
   public static String of(String name) throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src"))) {

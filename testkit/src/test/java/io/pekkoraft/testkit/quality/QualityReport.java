@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Builds the quality report from the figures that the tests of all modules have written. Run by {@code
- * bin/quality-report}, without anything else on the class path.
+ * Builds the quality report from the figures that the tests of all modules have written. Run by
+ * {@code bin/quality-report}, without anything else on the class path.
  */
 final class QualityReport {
   private static final List<String> COLUMNS = List.of("verify", "soak");

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a group on pekko-persistence-jdbc with H2. This tests compatibility with the plugin, but not durability (see docs/storage.md).
+ * Runs a group on pekko-persistence-jdbc with H2. This tests compatibility with the plugin, but not
+ * durability (see docs/storage.md).
  */
 @Tag("slow")
 class H2StoresTest {

@@ -31,7 +31,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Runs three members on a third-party journal and snapshot store, selected by configuration alone. The members commit commands, take snapshots and compact their logs, and then all restart.
+ * Runs three members on a third-party journal and snapshot store, selected by configuration alone.
+ * The members commit commands, take snapshots and compact their logs, and then all restart.
  */
 final class JdbcStores {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -28,9 +28,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of real members in this JVM. They get their configuration directly, without the formation protocol. Not thread-safe.
+ * A group of real members in this JVM. They get their configuration directly, without the formation
+ * protocol. Not thread-safe.
  *
- * <p>Stopping a member terminates its actor system and keeps its data. Use the simulator to test a power loss.
+ * <p>Stopping a member terminates its actor system and keeps its data. Use the simulator to test a
+ * power loss.
  */
 public final class RealCluster implements AutoCloseable {
   private static final GroupIdentity GROUP = new GroupIdentity("real", "group", 1);
@@ -60,7 +62,8 @@ public final class RealCluster implements AutoCloseable {
   /**
    * Starts {@code size} members, named a, b, c...
    *
-   * @param directory the parent of the members' directories, which may be left from an earlier cluster of the same size
+   * @param directory the parent of the members' directories, which may be left from an earlier
+   *     cluster of the same size
    * @param overrides settings that take precedence over {@code reference.conf}
    * @param stateMachine creates a new state machine for each start of a member
    */

@@ -162,7 +162,8 @@ class RealClusterTest {
   }
 
   /**
-   * Proposes numbers through one member, and retries each until it is committed. The commands are idempotent.
+   * Proposes numbers through one member, and retries each until it is committed. The commands are
+   * idempotent.
    */
   private static List<Long> propose(
       RealCluster cluster, NodeId through, long from, long to, int size) {

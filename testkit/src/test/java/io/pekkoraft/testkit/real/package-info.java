@@ -1,5 +1,6 @@
 /**
- * Runs real members in one JVM, to cover behaviour that the simulator cannot show. Each member has an actor system with Artery TCP on loopback, a write-ahead log and a data directory.
+ * Runs real members in one JVM, to cover behaviour that the simulator cannot show. Each member has
+ * an actor system with Artery TCP on loopback, a write-ahead log and a data directory.
  */
 @InternalApi
 @NullMarked

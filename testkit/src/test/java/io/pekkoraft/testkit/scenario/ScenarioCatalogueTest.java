@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every case in the catalogue is covered by a scenario or a test, or has a reason why it is not. This test also writes an overview to {@code target/scenarios.md}.
+ * Every case in the catalogue is covered by a scenario or a test, or has a reason why it is not.
+ * This test also writes an overview to {@code target/scenarios.md}.
  */
 class ScenarioCatalogueTest {
   private static final Path CATALOGUE = ScenariosTest.FOLDER.resolve("catalogue.txt");

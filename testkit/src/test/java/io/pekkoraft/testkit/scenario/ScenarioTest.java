@@ -54,8 +54,8 @@ class ScenarioTest {
 
   @ParameterizedTest
   @CsvSource({"'\r\n', ''", "'\n', '\uFEFF'", "' \n', ''"})
-  void line_endings_byte_order_marks_and_trailing_spaces_are_ignored(String end, String first, @TempDir Path directory)
-      throws IOException {
+  void line_endings_byte_order_marks_and_trailing_spaces_are_ignored(
+      String end, String first, @TempDir Path directory) throws IOException {
     Path file = directory.resolve("a.scenario");
     Files.writeString(
         file, first + String.join(end, "formed", "let\u00a0L = leader", "> L is a", ""));
