@@ -25,12 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Applications with a member in them, from {@code examples}, as the jars that their users start: on
- * this Java, then on the others that {@code -Dapplications.java=/path/to/java,/another/java} names,
- * each going on with what the one before has stored. {@code mvn -Papplications -pl :system-tests
- * -am verify -Dtest=None -Dit.test=ApplicationsIT}.
- */
+/** Runs the packaged jars of the applications in {@code examples} that embed a member. They run first on this JVM, then on each one listed in {@code -Dapplications.java=/path/to/java,/another/java}, always with the same data directories: {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=ApplicationsIT}. */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 @Tag("extended")
 @Tag("applications")
@@ -39,7 +34,7 @@ class ApplicationsIT {
   private static final Pattern HTTP_PORT = Pattern.compile("Tomcat started on port (\\d+)");
   private static final Pattern VISITORS = Pattern.compile("visitors: (\\d+)");
 
-  /** Of Java, of Pekko, of SLF4J; a stack trace. Where the machine is busy, a group forms late. */
+  /** Matches warnings, errors and stack traces. Slow formation is normal on a busy machine. */
   private static final Pattern WARNING =
       Pattern.compile("WARN(?!.* is not formed yet)|ERROR|SLF4J|^\\s+at ");
 
@@ -118,7 +113,7 @@ class ApplicationsIT {
                 // As docs/setup.md says.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
-                // With less than two, as on a small machine, the common pool is not used.
+                // With a parallelism below two, as on a small machine, the common pool is not used.
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
                 "-jar",
                 jar)
@@ -126,7 +121,7 @@ class ApplicationsIT {
             .start());
   }
 
-  /** Waits until the pattern was written so often; its first group, each time. */
+  /** Waits for the given number of matches in the output, and returns group 1 of each. */
   private List<String> await(Pattern pattern, int times) {
     List<String> found = new ArrayList<>();
     Waiting.until(
@@ -169,7 +164,6 @@ class ApplicationsIT {
     processes.clear();
   }
 
-  /** All that the running processes have written so far. */
   private String output() {
     return String.join("\n", processes.stream().map(RunningProgram::output).toList());
   }

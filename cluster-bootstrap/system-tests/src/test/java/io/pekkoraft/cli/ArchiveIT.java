@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive that {@code mvn package} has made, unpacked far from the checkout. */
+/** Tests the distribution archive from {@code mvn package}, unpacked outside the checkout. */
 @Tag("slow")
 class ArchiveIT {
   private static final String NAME = "pekko-raft-" + ProductVersion.get();
@@ -108,7 +108,7 @@ class ArchiveIT {
   }
 
   @Test
-  void three_nodes_run_with_the_sample_configuration_and_tell_their_version() throws Exception {
+  void three_nodes_run_with_the_sample_configuration_and_report_their_version() throws Exception {
     List<Integer> ports = FreePorts.take(6);
     for (String id : List.of("a", "b", "c")) {
       nodes.add(program(raft(), "server", "--config", configuration(id, ports)).start());
@@ -170,7 +170,7 @@ class ArchiveIT {
     assertThat(restart(server, ports.get(0))).endsWith(".jar");
   }
 
-  /** Kills the server, starts it, and returns from where it has loaded a class once it serves. */
+  /** Restarts the server, and returns the JVM's log line with the source of its main class. */
   private String restart(Program server, int port) throws IOException {
     endNodes();
     nodes.add(server.start());

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The PostgreSQL server in which the carts are stored before their move, by the JDBC plugin. */
+/** The PostgreSQL server in which the JDBC plugin stores the carts before the migration. */
 final class CartsDatabase implements AutoCloseable {
-  /** The plugin and what it needs. */
+  /** The JDBC plugin and its dependencies. */
   static final List<String> JARS =
       Stream.of(Program.CLASS_PATH.split(":", -1))
           .filter(
@@ -84,10 +84,7 @@ final class CartsDatabase implements AutoCloseable {
     return Integer.parseInt(server.query("SELECT COUNT(*) FROM " + table));
   }
 
-  /**
-   * Gives a cart's product X an empty name, which the routes refuse. In CBOR, 6158 is "X" and 60 is
-   * "".
-   */
+  /** Changes the name of a cart's product X to the empty string, which the HTTP routes would reject. In CBOR, 6158 is "X" and 60 is "". */
   void removeNameOfX(String persistenceId) {
     server.query(
         """

@@ -77,7 +77,7 @@ class CartsDisastersIT {
   @Timeout(value = 40, unit = TimeUnit.MINUTES)
   void the_totals_agree_with_the_carts_after_each_restore() throws Exception {
     startAll(0);
-    for (int life = 1; life <= RESTORES; life++) {
+    for (int generation = 1; generation <= RESTORES; generation++) {
       beginLoad();
       awaitWrites(50);
       long begun = newestSet();
@@ -87,10 +87,10 @@ class CartsDisastersIT {
       endLoad();
 
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      String into = data("a", life).toString();
+      String into = data("a", generation).toString();
       int code = RaftTool.run(out, "restore", backups().toString(), "--into", into, "--id", "a");
       assertThat(code).as(out.toString(UTF_8)).isZero();
-      startAll(life);
+      startAll(generation);
       requireTotalsOfCarts();
     }
   }
@@ -130,9 +130,9 @@ class CartsDisastersIT {
     return directory.resolve("backups");
   }
 
-  /** Each life of a node has a disk of its own. */
-  private Path data(String id, int life) {
-    return directory.resolve(id + life).resolve("data");
+  /** Each restore starts a new generation of data directories. */
+  private Path data(String id, int generation) {
+    return directory.resolve(id + generation).resolve("data");
   }
 
   private long newestSet() throws IOException {
@@ -144,17 +144,17 @@ class CartsDisastersIT {
     }
   }
 
-  private void startAll(int life) {
+  private void startAll(int generation) {
     for (String id : NODES) {
       machines.start(
           id,
-          data(id, life),
+          data(id, generation),
           List.of(
               "-Dconfig.resource=local.conf",
               "-Dpekko-raft.spread-leaders.enabled=on",
               "-Dpekko-raft.backup.every=2s",
               "-Dpekko-raft.backup.directory=" + backups(),
-              "-Dpekko-raft.node.join=" + (life > 0)));
+              "-Dpekko-raft.node.join=" + (generation > 0)));
     }
     machines.awaitReady();
   }

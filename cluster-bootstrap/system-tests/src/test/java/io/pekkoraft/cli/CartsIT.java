@@ -80,7 +80,7 @@ class CartsIT {
     }
   }
 
-  /** A further cart gets a new quantity, which shows that the projection is still running. */
+  /** Checks all carts, and updates an extra cart to show that the projection is still running. */
   private void assertIntact(RunningProgram sample, int node, int further) {
     for (int n = 1; n <= CARTS; n++) {
       assertThat(answer(sample, request(node, "/carts/" + n))).isEqualTo(tea(n));

@@ -124,7 +124,7 @@ class CartsMoveIT {
     pods.stop(List.of(1, 2));
   }
 
-  /** Starts the tutorial's command, which the page on Kubernetes has to repeat. */
+  /** Starts the command from move.md, and checks that the Kubernetes page shows the same one. */
   private void startMigration(int pod, String action) throws IOException {
     String command =
         Procedure.of("move.md").command("java io.pekkoraft.cli.MigrateJournal " + action);
@@ -166,7 +166,7 @@ class CartsMoveIT {
         .anyMatch(metrics -> metrics.contains("pekko_raft_journal_projection_lag_seconds{"));
   }
 
-  /** The cart has had no request since the move, so it does not run. */
+  /** The cart has had no request since the migration, so its entity is not running. */
   private void eraseCart() throws IOException {
     assertThat(journal("erase '").output())
         .contains("erased from the stores and logs of carts-0, carts-1, carts-2");

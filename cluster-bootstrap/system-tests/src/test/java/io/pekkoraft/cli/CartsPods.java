@@ -162,7 +162,7 @@ final class CartsPods implements AutoCloseable {
         () -> probe(pod, path) + "\n" + process(pod).output());
   }
 
-  /** Asks for the metrics where the pod's annotations say. */
+  /** Fetches the metrics from the port and path in the pod's annotations. */
   String scrape(int pod) {
     assertThat(manifest).contains("prometheus.io/port: \"8080\"", "- { ports: [{ port: 8080 }] }");
     return client().get(pod, inManifest("prometheus.io/path: (\\S+)"));

@@ -41,7 +41,7 @@ final class CartsSample {
         .variable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
   }
 
-  /** Returns such a shell that answers a question with yes, and ends at the first failure. */
+  /** Returns a {@link #shell} that answers a prompt with yes, and exits at the first failure. */
   static Program typed(String commands) {
     return shell("set -e; echo yes | {\n" + commands + "\n}");
   }

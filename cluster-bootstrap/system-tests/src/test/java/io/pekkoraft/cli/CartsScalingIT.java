@@ -100,7 +100,7 @@ class CartsScalingIT {
     assertOnlyShardingHasDroppedRequests();
   }
 
-  /** When this returns, no request to another pod is under way. */
+  /** Routes requests to the given pods, and waits until none is pending at any other pod. */
   private void serveBy(List<Integer> endpoints) {
     inService = endpoints;
     awaitWritesToAllCarts();
@@ -146,7 +146,7 @@ class CartsScalingIT {
     client.awaitAnswer(0, "/products/tea", "200 {\"inCarts\":" + total + "}");
   }
 
-  /** Its write number N sets the quantity in one of its carts to N, and is repeated if it fails. */
+  /** A client whose Nth write sets the quantity in one of its carts to N. Retries on failure. */
   private final class Writer {
     private final int number;
     private final Thread thread = new Thread(this::write);

@@ -29,7 +29,7 @@ final class CartsShoppers {
     }
   }
 
-  /** Does the same, and waits until the read model has counted each write once. */
+  /** Calls {@link #fill}, and waits until the read model has counted each write once. */
   void fillAndCount(CartsClient client, int node) {
     fill(client, node);
     items.forEach(
@@ -38,7 +38,7 @@ final class CartsShoppers {
                 node, "/products/" + product, "200 {\"inCarts\":" + CARTS * quantity + "}"));
   }
 
-  /** Puts a product into each cart that a restore has to take out again. */
+  /** Adds a product to each cart. A restore of the preceding backup must undo these writes. */
   void fillAfterBackup(CartsClient client, int node) {
     for (int cart = 0; cart < CARTS; cart++) {
       client.putUntilConfirmed(node, path(cart, "lost"), 1);

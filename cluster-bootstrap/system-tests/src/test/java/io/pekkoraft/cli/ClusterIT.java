@@ -40,10 +40,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three real processes, a real disk, real sockets. One story in chapters: each starts with the
- * group as the one before left it, three nodes up and everything acknowledged on all of them.
- */
+/** Tests three server processes with real disks and sockets. The tests share one group and run in order. Each starts with three running nodes that hold all acknowledged writes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy
@@ -55,7 +52,6 @@ class ClusterIT {
   private static final int CONFIGURATION = 2;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Everything that was ever acknowledged. */
   private final Map<String, byte[]> acknowledged = new LinkedHashMap<>();
 
   private long lastIndex;
@@ -79,7 +75,7 @@ class ClusterIT {
 
   @Test
   @Order(1)
-  void a_load_goes_on_by_itself_when_the_leader_is_killed_and_nothing_acknowledged_is_lost()
+  void a_load_continues_when_the_leader_is_killed_and_no_acknowledged_write_is_lost()
       throws Exception {
     String leader = group.awaitLeader();
     Loader loader = new Loader(group.clients(), IN_FLIGHT);
@@ -106,7 +102,7 @@ class ClusterIT {
 
   @Test
   @Order(2)
-  void all_killed_at_once_come_back_with_everything_and_one_alone_promises_nothing()
+  void killing_all_nodes_loses_no_data_and_a_lone_node_rejects_writes()
       throws Exception {
     load("before all were killed");
     ProcessGroup.IDS.forEach(group::kill);
@@ -132,20 +128,20 @@ class ClusterIT {
 
   @Test
   @Order(3)
-  void wrong_directories_lists_and_ports_end_with_one_message_and_harm_nobody() throws Exception {
+  void a_misconfigured_node_exits_with_one_message_and_leaves_the_group_intact() throws Exception {
     String victim = "c";
     group.kill(victim);
     List<Integer> free = FreePorts.take(2);
     int port = free.get(0);
     int httpPort = free.get(1);
     Path listsB = configuration(ProcessGroup.entry("b", port, httpPort));
-    ended(CONFIGURATION, "to the node 'c', not 'b'", "b", listsB, group.data(victim));
+    assertStartFails(CONFIGURATION, "to the node 'c', not 'b'", "b", listsB, group.data(victim));
     Path shared = group.configuration();
-    ended(CONFIGURATION, "Address already in use", "a", shared, directory.resolve("port"));
+    assertStartFails(CONFIGURATION, "Address already in use", "a", shared, directory.resolve("port"));
     Path byOperator = directory.resolve("by-operator.conf");
     Files.writeString(
         byOperator, Files.readString(shared) + "\npekko-raft.node.readmission = by-operator\n");
-    ended(REFUSED, "NEEDS_READMISSION", victim, byOperator, directory.resolve("wiped"));
+    assertStartFails(REFUSED, "NEEDS_READMISSION", victim, byOperator, directory.resolve("wiped"));
     group.start(victim);
     group.awaitLeader();
     assertAllOnAll();
@@ -153,7 +149,7 @@ class ClusterIT {
 
   @Test
   @Order(4)
-  void garbage_and_oversize_are_refused_and_harm_nobody() throws Exception {
+  void garbage_and_oversized_requests_are_rejected_and_leave_the_group_intact() throws Exception {
     NodeClient node = group.client("a");
     expect(413, () -> node.put("large", new byte[(1 << 20) + 1]));
     expect(400, () -> node.put("k".repeat(513), new byte[0]));
@@ -161,7 +157,7 @@ class ClusterIT {
 
     SplittableRandom random = new SplittableRandom(7);
     boolean elected = true;
-    // A busy machine may elect for no reason, but hardly each time.
+    // A busy machine can cause a spurious election, but hardly in every round.
     for (int round = 0; elected && round < 5; round++) {
       long term = term(node);
       for (int i = 0; i < 20; i++) {
@@ -179,7 +175,7 @@ class ClusterIT {
 
   @Test
   @Order(5)
-  void told_to_stop_each_node_ends_with_exit_code_zero() throws Exception {
+  void each_node_exits_with_code_zero_after_a_graceful_stop() throws Exception {
     for (String id : ProcessGroup.IDS) {
       assertThat(group.stop(id)).as("exit code of " + id).isZero();
     }
@@ -191,13 +187,11 @@ class ClusterIT {
     return ask("an answer of status " + status, asking, answer -> answer.statusCode() == status);
   }
 
-  /**
-   * Asks until the answer is the one that is meant: a busy group may lack a leader for a moment.
-   */
+  /** Retries until the expected response arrives, since a busy group may briefly lack a leader. */
   private HttpResponse<String> ask(
       String what,
       Supplier<CompletableFuture<HttpResponse<String>>> asking,
-      Predicate<HttpResponse<String>> meant) {
+      Predicate<HttpResponse<String>> isExpected) {
     List<HttpResponse<String>> answers = new ArrayList<>();
     Waiting.until(
         what,
@@ -206,7 +200,7 @@ class ClusterIT {
               .get()
               .handle((answer, lost) -> Optional.ofNullable(answer))
               .join()
-              .filter(meant)
+              .filter(isExpected)
               .ifPresent(answers::add);
           return !answers.isEmpty();
         },
@@ -226,7 +220,7 @@ class ClusterIT {
     return term.get();
   }
 
-  /** Artery may close the connection in the middle: that is its answer. */
+  /** Artery may reject the garbage by closing the connection during the write. */
   private void sendToPeerPort(String start, byte[] garbage) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), group.port("a"))) {
       OutputStream out = socket.getOutputStream();
@@ -244,7 +238,7 @@ class ClusterIT {
     return Files.writeString(file, "pekko-raft.node.members = [" + members + "]");
   }
 
-  private void ended(int code, String message, String id, Path configuration, Path data)
+  private void assertStartFails(int code, String message, String id, Path configuration, Path data)
       throws Exception {
     int before = group.output().length();
     ChildNode child = group.start(id, configuration, data);
@@ -262,7 +256,7 @@ class ClusterIT {
     remember(loader, pairs);
   }
 
-  /** Loads one part after the other into {@code pairs}; the last one begins when it is over. */
+  /** Writes batches and records them in {@code pairs}. One more batch follows once {@code over} is set. */
   private static CompletableFuture<Void> loadUntil(
       AtomicBoolean over, String name, Loader loader, Map<String, byte[]> pairs) {
     return CompletableFuture.runAsync(
@@ -279,7 +273,7 @@ class ClusterIT {
             throw new IllegalStateException(e);
           }
         },
-        task -> new Thread(task, "load").start()); // it waits: not on the common pool
+        task -> new Thread(task, "load").start()); // The task blocks, so avoid the common pool.
   }
 
   private static Map<String, byte[]> pairs(String name, int count) {

@@ -21,16 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A process that cannot go on ends, also when its actor system runs already. Two places see to it:
- * {@code RunningNode} ends the actor system, {@code Main} exits with the code. Either alone is
- * enough, so this fails only when both of them let the error pass.
- */
+/** A process exits after a fatal startup error, even if its actor system is already running. {@code RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either is sufficient, so the test fails only if both miss the error. */
 @Tag("slow")
 class ErrorAtStartIT {
   private static final int UNEXPECTED = 1;
 
-  /** A class of the configuration that cannot be initialized, which is an {@link Error}. */
+  /** A provider whose static initialization fails with an {@link Error}. */
   public static final class Broken implements StorageProvider {
     private static final int NUMBER = Integer.parseInt("none");
 
@@ -55,7 +51,7 @@ class ErrorAtStartIT {
     ConcurrentLinkedQueue<String> output = new ConcurrentLinkedQueue<>();
     ChildNode node =
         ChildNode.start("a", configuration, directory.resolve("a"), "160m", output::add);
-    // A process that does not end is killed, and that is another code.
+    // A process that hangs is killed, which results in a different exit code.
     assertThat(node.awaitEnd(Duration.ofMinutes(2))).as("%s", output).isEqualTo(UNEXPECTED);
     assertThat(String.join("\n", output))
         .contains("ExceptionInInitializerError", "NumberFormatException");

@@ -26,7 +26,7 @@ final class HeadlessService implements AutoCloseable {
   private final Collection<String> addresses;
 
   /**
-   * @param addresses is read for each question, on the server's thread
+   * @param addresses the pods' addresses, which the server's thread reads for each query
    */
   HeadlessService(String name, Collection<String> addresses) throws IOException {
     this.name = name;

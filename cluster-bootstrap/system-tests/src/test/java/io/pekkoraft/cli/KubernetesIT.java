@@ -23,11 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A Kubernetes API server takes the files of the manual, every field of them, at the Pod Security
- * level {@code restricted}. {@code -Draft.kubernetes=DIR} says where {@code etcd}, {@code
- * kube-apiserver} and {@code kubectl} are.
- */
+/** Checks that a Kubernetes API server accepts the manual's manifests, with strict validation and at the Pod Security level {@code restricted}. {@code -Draft.kubernetes=DIR} names the directory with {@code etcd}, {@code kube-apiserver} and {@code kubectl}. */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
 @Tag("machine")
@@ -108,7 +104,7 @@ class KubernetesIT {
         "the API server is ready",
         () -> kubectl(server, "get", "namespace", "default").run().exitCode() == 0,
         () -> servers.stream().map(RunningProgram::output).toList());
-    // For the templates of pods, the server only warns.
+    // For pod templates, the API server only warns about violations.
     kubectl(server, "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted")
         .output();
     Page page = Page.of("docs/operations/kubernetes.md");

@@ -23,23 +23,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody reads who follows the README, and whether it is so. */
+/** Checks the output of {@code bin/run-cluster} against the real state of its nodes. */
 @Tag("slow")
 class LocalClusterIT {
   private static final int WRONG_USE = 2;
 
   @TempDir Path data;
 
-  /** Has a port at which nobody listens, nor anybody else can meanwhile. */
-  private final Socket nobody = new Socket();
+  /** Reserves a port without listening on it. */
+  private final Socket reservedPort = new Socket();
 
   private RunningProgram unansweredLoad;
 
-  /** It waits for a while: meanwhile the cluster runs. */
+  /** Starts a load against a closed port early, so that its timeout overlaps with the test. */
   @BeforeEach
-  void loadIntoNothing(@TempDir Path other) throws IOException {
-    nobody.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    int port = nobody.getLocalPort();
+  void startLoadAgainstClosedPort(@TempDir Path other) throws IOException {
+    reservedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    int port = reservedPort.getLocalPort();
     Files.writeString(
         other.resolve(ClusterFile.NAME),
         "pekko-raft.node.members = [" + ProcessGroup.entry("a", port, port) + "]");
@@ -49,11 +49,11 @@ class LocalClusterIT {
   @AfterEach
   void end() throws IOException {
     unansweredLoad.close();
-    nobody.close();
+    reservedPort.close();
   }
 
   @Test
-  void a_node_that_was_started_again_by_hand_outlives_the_others_and_is_told_of() throws Exception {
+  void a_manually_restarted_node_survives_the_shutdown_and_is_reported() throws Exception {
     List<Integer> free = FreePorts.take(2);
     try (RunningProgram cluster = runCluster(free)) {
       cluster.awaitOutput("==> leader: a (pid ");

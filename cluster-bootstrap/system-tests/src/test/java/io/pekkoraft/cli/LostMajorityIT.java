@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of four disks are lost, and somebody does what the manual says, word by word. */
+/** Runs the manual's recovery commands after two of four disks are lost. */
 @Tag("extended")
 class LostMajorityIT {
   private static final String RECOVERY = "The key-value server";

@@ -19,11 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * A page of the manual whose shell commands are typed as they stand there, in a directory of its
- * own that has the project's {@code bin}. A test names each command in the order of the page, and
- * so notices when another one stands there.
- */
+/** Runs the shell commands of a manual page in a separate directory with a copy of the project's {@code bin}. A test names each command in page order, and fails if the page shows a different one. */
 final class Manual implements AutoCloseable {
   private static final Path PROJECT = Checkout.ROOT;
   private static final int PORTS = 12;
@@ -31,14 +27,14 @@ final class Manual implements AutoCloseable {
 
   private final Path directory;
   private final Map<String, List<String>> commands = new LinkedHashMap<>();
-  private final Map<String, String> meant = new HashMap<>();
+  private final Map<String, String> replacements = new HashMap<>();
   private final List<RunningProgram> running = new ArrayList<>();
   private final int port = FreePorts.takeInARow(PORTS);
   private final int httpPort = FreePorts.takeInARow(PORTS);
   private String exported = "";
 
   /**
-   * @param page below the project's directory
+   * @param page the page's path, relative to the project root
    * @param directory has to be empty
    */
   Manual(String page, Path directory) throws IOException {
@@ -56,10 +52,7 @@ final class Manual implements AutoCloseable {
     Files.writeString(bin.resolve("java-node"), javaNode()); // it stays executable
   }
 
-  /**
-   * In place of the one that builds: runs what is being tested, listens where nobody does, and has
-   * time.
-   */
+  /** Returns a replacement for {@code bin/java-node} that skips the build, and uses the test's class path, free ports and long timeouts. */
   private String javaNode() {
     return """
     #!/usr/bin/env bash
@@ -78,7 +71,7 @@ final class Manual implements AutoCloseable {
             System.getProperty("java.class.path"));
   }
 
-  /** Goes on with a further page, in the same directory. */
+  /** Adds the commands of another page. */
   void turnTo(String page) throws IOException {
     List<String> section = new ArrayList<>();
     String block = "";
@@ -103,22 +96,22 @@ final class Manual implements AutoCloseable {
     return directory;
   }
 
-  /** Where the first node of the cluster listens for the others. */
+  /** Returns the first node's remoting port. */
   int port() {
     return port;
   }
 
-  /** Where it serves HTTP. */
+  /** Returns the first node's HTTP port. */
   int httpPort() {
     return httpPort;
   }
 
-  /** Asks the first node of the cluster. */
+  /** Returns a client of the first node. */
   NodeClient first() {
     return new NodeClient("127.0.0.1:" + httpPort);
   }
 
-  /** Writes a key, with itself as its value, as soon as the first node takes it. */
+  /** Writes a key with itself as the value, retrying until the first node accepts it. */
   void write(String key) {
     byte[] value = key.getBytes(UTF_8);
     Waiting.until(
@@ -128,12 +121,12 @@ final class Manual implements AutoCloseable {
         () -> "");
   }
 
-  /** What the page has as an example, and what it is here. */
+  /** Replaces a piece of text, such as an example address, in all later commands. */
   void means(String example, String here) {
-    meant.put(example, here);
+    replacements.put(example, here);
   }
 
-  /** Types a command that does not end by itself. */
+  /** Starts a command in the background. It must be the section's next command. */
   RunningProgram begin(String section, String command) throws IOException {
     List<String> next = commands.getOrDefault(section, List.of());
     assertThat(next).as("what is still to be typed of '%s'", section).startsWith(command);
@@ -144,10 +137,10 @@ final class Manual implements AutoCloseable {
     return begin(command);
   }
 
-  /** Types what the page says in words, which does not end by itself. */
+  /** Starts a command in the background, without comparing it with the page. */
   RunningProgram begin(String command) throws IOException {
     String here = command;
-    for (Map.Entry<String, String> one : meant.entrySet()) {
+    for (Map.Entry<String, String> one : replacements.entrySet()) {
       here = here.replace(one.getKey(), one.getValue());
     }
     RunningProgram tool = Program.of("bash", "-c", exported + here).in(directory).start();
@@ -155,7 +148,7 @@ final class Manual implements AutoCloseable {
     return tool;
   }
 
-  /** Types a command, and returns what it has said when it is done. */
+  /** Runs the section's next command, requires success, and returns the output. */
   String type(String section, String command) throws IOException, InterruptedException {
     if (command.startsWith("export ")) {
       exported += command + "\n";
@@ -163,7 +156,7 @@ final class Manual implements AutoCloseable {
     return end(begin(section, command));
   }
 
-  /** Types what the page says in words, and returns what that has said. */
+  /** Runs a command without comparing it with the page, and returns the output. */
   String type(String command) throws IOException, InterruptedException {
     return end(begin(command));
   }
@@ -171,19 +164,19 @@ final class Manual implements AutoCloseable {
   private String end(RunningProgram tool) throws InterruptedException {
     try {
       assertThat(tool.awaitEnd()).as(tool.output()).isZero();
-    } catch (AssertionError failed) { // the cause is mostly in another terminal
+    } catch (AssertionError failed) { // The cause is usually in another process's output.
       running.forEach(one -> System.out.println("--- pid " + one.pid() + "\n" + one.output()));
       throw failed;
     }
     return tool.output();
   }
 
-  /** What no test has typed, by section. */
+  /** Returns the commands that have not been run, by section. */
   Map<String, List<String>> left() {
     return commands;
   }
 
-  /** Those that were begun last end first: a cluster waits for nobody else's nodes. */
+  /** Stops the programs in reverse order, so separately started nodes stop before their cluster. */
   @Override
   public void close() {
     for (int i = running.size() - 1; i >= 0; i--) {

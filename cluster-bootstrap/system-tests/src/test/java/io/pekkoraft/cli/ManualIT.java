@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of the manual do what it promises. */
+/** Runs the manual's commands and checks their results. */
 @Tag("extended")
 class ManualIT {
   private static final String MEMBERS = "docs/operations/members.md";
@@ -37,16 +37,16 @@ class ManualIT {
   }
 
   @Test
-  void the_first_minutes_go_as_the_readme_says_and_the_log_tool_reads_what_they_leave()
+  void the_quick_start_of_the_readme_works_and_the_log_tool_reads_its_data()
       throws Exception {
     try (Manual manual = new Manual("README.md", directory)) {
       String tryIt = "Try it";
       RunningProgram cluster = manual.begin(tryIt, "bin/run-cluster");
       cluster.awaitOutput("==> leader: ");
-      manual.means("mvn ", "true "); // this build
+      manual.means("mvn ", "true "); // The project is already built.
       manual.type(tryIt, "mvn -B -ntp verify");
       String watch = "Watch a failover";
-      manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects again
+      manual.means("curl ", "curl -s --retry 20 "); // A busy machine can cause elections.
       manual.type(watch, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
       assertThat(manual.type(watch, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
       assertThat(manual.type(watch, "bin/load")).contains("are on each of the 3 nodes");
@@ -136,29 +136,29 @@ class ManualIT {
   }
 
   @Test
-  void members_come_go_and_come_back_by_the_commands_of_the_manual() throws Exception {
+  void the_commands_of_the_manual_add_remove_and_readmit_members() throws Exception {
     try (Manual others = new Manual(MEMBERS, directory.resolve("others"));
         Manual manual = new Manual(MEMBERS, directory.resolve("members"))) {
-      // That takes 20 s, in which the rest is done.
+      // Automatic replacement takes 20 s, so it runs in a second cluster in parallel.
       String autopilot = "JAVA_TOOL_OPTIONS=-Dpekko-raft.autopilot.replace-after=20s ";
-      RunningProgram itself = others.begin(autopilot + "bin/run-cluster");
-      itself.awaitOutput("==> leader: ");
+      RunningProgram withAutopilot = others.begin(autopilot + "bin/run-cluster");
+      withAutopilot.awaitOutput("==> leader: ");
       others.begin(autopilot + "bin/run-node d --join");
-      itself.awaitOutput("the members are a, b, c, d (learns)");
-      kill(itself, "b");
+      withAutopilot.awaitOutput("the members are a, b, c, d (learns)");
+      kill(withAutopilot, "b");
 
       RunningProgram cluster = manual.begin("bin/run-cluster");
       cluster.awaitOutput("==> leader: ");
       changeMembers(manual, cluster);
 
-      itself.awaitOutput("d, a standby, votes in its place");
+      withAutopilot.awaitOutput("d, a standby, votes in its place");
 
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
   }
 
   @Test
-  void who_is_on_call_is_told_what_is_wrong_by_the_commands_of_the_manual() throws Exception {
+  void the_troubleshooting_commands_of_the_manual_explain_an_outage() throws Exception {
     try (Manual manual = new Manual(TROUBLE, directory)) {
       RunningProgram cluster = manual.begin("bin/run-cluster");
       cluster.awaitOutput("==> leader: ");
@@ -212,7 +212,7 @@ class ManualIT {
     manual.type("rm -r data/d"); // it was removed
     manual.begin("bin/run-node d --join --learner");
     assertThat(manual.type("bin/raft add d --learner"))
-        .containsPattern("d (learns|will learn)$"); // it may be sooner than the node
+        .containsPattern("d (learns|will learn)$"); // The node may not have started yet.
 
     manual.begin("bin/run-node w --join --witness");
     assertThat(manual.type("bin/raft add w")).endsWith("w votes");
@@ -226,7 +226,7 @@ class ManualIT {
         .containsPattern("w +witness ");
   }
 
-  /** The runnable node is one, with a single group. */
+  /** Runs the commands for applications against the server, which has a single group. */
   private static void askAsApplication(Manual manual) throws Exception {
     manual.means("10.0.0.1:2551", "127.0.0.1:" + manual.port());
     Files.writeString(
@@ -292,7 +292,7 @@ class ManualIT {
       assertThat(read(manual, "after")).isEqualTo(404);
       assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
       assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
-      int backups = backups(a); // one may be under way
+      int backups = backups(a); // A backup from before the write may be in progress.
       Waiting.until("a backup has that write", () -> backups(a) > backups + 1, a::output);
       manual.type(SERVER, "mv data/b data/b.kept");
       RunningProgram b = manual.begin(SERVER, "bin/run-node b --join");

@@ -23,7 +23,7 @@ record Procedure(Page page) {
     return sections.get(0);
   }
 
-  /** Returns the numbered steps, and fails unless there are so many. */
+  /** Returns the numbered steps, and checks their count. */
   List<Procedure> steps(int expected) {
     List<Procedure> steps = parts("(?ms)^\\**\\d+\\. (.*?)(?=^\\**\\d+\\. |\\z)");
     assertThat(steps).as("the steps of %s", page.text()).hasSize(expected);
@@ -36,13 +36,13 @@ record Procedure(Page page) {
         .toList();
   }
 
-  /** Returns its only block of code in this language. */
+  /** Returns the only code block in the given language. */
   String block(String language) {
     assertThat(page.blocks(language)).as("the blocks of %s", page.text()).hasSize(1);
     return page.blocks(language).get(0);
   }
 
-  /** Returns the first command that begins so, in a block or in a sentence, as one line. */
+  /** Returns the first command with the given prefix, from a block or a sentence, as one line. */
   String command(String beginning) {
     Page joined = new Page(page.name(), page.text().replaceAll("\\\\\n *", ""));
     List<String> found = joined.find("(?m)(?:^ *|`)(" + Pattern.quote(beginning) + "[^`\n]*)");

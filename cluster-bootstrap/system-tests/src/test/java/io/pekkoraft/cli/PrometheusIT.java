@@ -31,10 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A Prometheus server answers all that the dashboard of the manual asks, and knows its alerts.
- * {@code -Draft.prometheus=DIR} says where {@code prometheus} is.
- */
+/** Runs the manual's dashboard queries and alert rules on a Prometheus server. {@code -Draft.prometheus=DIR} names the directory with {@code prometheus}. */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.prometheus", matches = ".+")
 @Tag("machine")
@@ -66,7 +63,7 @@ class PrometheusIT {
       try {
         awaitAny("pekko_raft_term");
         for (Config panel : DASHBOARD.getConfigList("panels")) {
-          if (panel.hasPath("targets")) { // the others are rows, for features that these nodes lack
+          if (panel.hasPath("targets")) { // Skips the rows for features that these nodes lack.
             await(panel.getString("title"), values -> !values.isEmpty());
           }
         }
@@ -118,7 +115,7 @@ class PrometheusIT {
         .start();
   }
 
-  /** The same keys again and again: the log grows, and the state does not. */
+  /** Overwrites the same keys, so that the log grows but the state does not. */
   private void write(ProcessGroup group) {
     Map<String, byte[]> pairs = new HashMap<>();
     for (int key = 0; key < 50; key++) {
@@ -154,7 +151,7 @@ class PrometheusIT {
     Waiting.until(expression, () -> !ask(expression).isEmpty(), () -> "nothing");
   }
 
-  /** As Grafana replaces them when all groups are chosen. */
+  /** Substitutes the variables as Grafana does when all groups are selected. */
   private String withVariables(String expression) {
     Config variable =
         DASHBOARD.getConfigList("templating.list").stream()
@@ -174,7 +171,7 @@ class PrometheusIT {
         .replace("$__rate_interval", "8s");
   }
 
-  /** Those that are numbers. */
+  /** Runs a query and returns its values, without NaN. */
   private List<Double> ask(String expression) {
     assertThat(expression).doesNotContain("$");
     return get("query?query=", expression).getConfigList("data.result").stream()

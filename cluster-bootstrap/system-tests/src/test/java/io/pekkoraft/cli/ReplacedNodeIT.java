@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/run-cluster} runs those that are members now, not those that it began with. */
+/** {@code bin/run-cluster} starts the current members rather than the initial ones. */
 @Tag("extended")
 class ReplacedNodeIT {
   @TempDir Path data;
@@ -24,7 +24,7 @@ class ReplacedNodeIT {
   @Test
   void a_new_start_runs_the_node_that_joined_instead_of_the_one_that_was_removed()
       throws Exception {
-    int port = FreePorts.takeInARow(2); // a node that joins takes the next
+    int port = FreePorts.takeInARow(2); // A joining node uses the next port.
     int httpPort = FreePorts.takeInARow(2);
     try (RunningProgram cluster = runCluster(port, httpPort)) {
       cluster.awaitOutput("==> leader: a (pid ");

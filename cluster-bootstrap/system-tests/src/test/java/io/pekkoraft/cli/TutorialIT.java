@@ -91,7 +91,7 @@ class TutorialIT {
     manual.means("java -cp", "'" + java + "' -Xmx160m -XX:TieredStopAtLevel=1 -cp");
   }
 
-  /** A request can time out on a busy machine. All of these are safe to repeat. */
+  /** Sends a request, and retries if it times out on a busy machine. All requests are idempotent. */
   private void ask(String id, String request) throws IOException {
     String reply = reply(id, request);
     for (int retries = 0; retries < 10 && reply.startsWith(FAILED); retries++) {
@@ -123,7 +123,7 @@ class TutorialIT {
     running.remove(id);
   }
 
-  /** The rest of the last line that begins so, or an empty string. */
+  /** Returns the rest of the last line with the given prefix, or an empty string. */
   private String lastSaid(String id, String prefix) {
     return process(id)
         .output()

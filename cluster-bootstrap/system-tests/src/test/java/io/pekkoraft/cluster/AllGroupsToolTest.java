@@ -41,7 +41,7 @@ class AllGroupsToolTest {
   private final Map<String, ActorSystem<Void>> running = new HashMap<>();
   private Systems systems;
 
-  private record Said(int code, String text) {}
+  private record Result(int code, String text) {}
 
   @BeforeEach
   void takePorts() {
@@ -63,12 +63,12 @@ class AllGroupsToolTest {
     PekkoRaft d = start("d", JOINS);
     d.start("counter", new Counter());
     assertDone("d has not joined them: coordination\n", "add", "d");
-    Said partly = raft("replace", "c", "d", "--wait", "3", "--json");
+    Result partly = raft("replace", "c", "d", "--wait", "3", "--json");
     assertThat(partly.text()).contains("\"done\":\"partly\"", "It is done in [counter]");
     assertThat(partly.code()).isEqualTo(1);
     assertThat(raft("why", "d").text()).contains("group counter:").doesNotContain("group coord");
     assertThat(raft("why", "nobody").code()).isEqualTo(2);
-    Said early = raft("replace", "c", "d", "--wait", "5");
+    Result early = raft("replace", "c", "d", "--wait", "5");
     assertThat(early.text()).contains("coordination: d has not asked to join");
     assertThat(early.code()).isEqualTo(1);
     assertThat(raft("members", "--group", "counter").text()).contains("\nc ");
@@ -92,7 +92,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void the_tool_and_the_page_find_a_member_that_has_moved() {
+  void the_tool_and_the_status_page_find_a_member_at_its_new_address() {
     RaftGroup first = start("a", systems.members("a")).start("counter", new Counter());
     start("b", JOINS + systems.members("a", "b")).start("counter", new Counter());
     Systems.awaitVoter(first, "b"); // Now the log has its address.
@@ -123,19 +123,19 @@ class AllGroupsToolTest {
     systems.kill("b");
 
     awaitHealth("1 of 2 groups is failing: coordination.");
-    Said said = raft("health", "--json");
-    assertThat(said.text())
+    Result result = raft("health", "--json");
+    assertThat(result.text())
         .contains("\"groups\":{\"coordination\":{", ",\"counter\":{")
         .endsWith("\"writable\":false}\n");
-    assertThat(said.code()).isEqualTo(1);
+    assertThat(result.code()).isEqualTo(1);
     assertThat(raft("health", "--group", "counter").code()).isZero();
-    Said status = raft("status", "--check", "--json");
+    Result status = raft("status", "--check", "--json");
     assertThat(status.text()).contains("\"writable\":false},\"leader\":\"a\"");
     assertThat(status.code()).isEqualTo(1);
   }
 
   @Test
-  void a_new_member_is_added_to_the_groups_that_are_meant_for_all_whatever_their_names() {
+  void add_covers_the_groups_formed_on_all_nodes_regardless_of_their_names() {
     PekkoRaft a = start("a", systems.members("a"));
     a.start("order", new Counter());
     a.start("order-placement", new Counter());
@@ -179,7 +179,7 @@ class AllGroupsToolTest {
         .start("counter", new Counter());
     Systems.awaitVoter(counter, "d");
 
-    Said early = raft("add", "d", "--wait", "3");
+    Result early = raft("add", "d", "--wait", "3");
     assertThat(early.text()).contains("coordination: d has not asked to join");
     assertThat(early.code()).isEqualTo(1);
 
@@ -195,14 +195,14 @@ class AllGroupsToolTest {
       members.add(start(id, "").start(counterOn("tenant", "b", "c", "d")));
     }
     members.forEach(member -> member.whenReady(PATIENCE).toCompletableFuture().join());
-    assertThat(raft("add", "c", "--learner")).isEqualTo(new Said(0, "c will learn\n"));
+    assertThat(raft("add", "c", "--learner")).isEqualTo(new Result(0, "c will learn\n"));
     systems.kill("c");
 
-    Said said = raft("remove", "c");
-    assertThat(said.text())
+    Result result = raft("remove", "c");
+    assertThat(result.text())
         .contains(systems.port("c") + "], so groups that run only there are left out")
         .endsWith("groups: tenant, counter\nc is no member any more\n");
-    assertThat(said.code()).isZero();
+    assertThat(result.code()).isZero();
   }
 
   @Test
@@ -229,11 +229,11 @@ class AllGroupsToolTest {
     assertThat(other.addLearner("d").toCompletableFuture().join().isDone()).isTrue();
     assertDone("d will learn", "add", "d", "--learner");
 
-    assertThat(raft("remove", "d")).isEqualTo(new Said(0, "d is no member any more\n"));
+    assertThat(raft("remove", "d")).isEqualTo(new Result(0, "d is no member any more\n"));
   }
 
   @Test
-  void a_process_without_the_journal_has_a_storage_node_vacated_and_refuses_a_learner() {
+  void a_process_without_the_journal_can_remove_a_storage_node_and_rejects_a_learner() {
     systems = new Systems(temp, "a", "b", "c", "d", "e");
     String placed =
         """
@@ -255,9 +255,9 @@ class AllGroupsToolTest {
   }
 
   private void assertLearnerIsRefused(String... words) {
-    Said said = raft(words);
-    assertThat(said.text()).contains("not done: ", "pekko-raft.node.learner = true");
-    assertThat(said.code()).isEqualTo(1);
+    Result result = raft(words);
+    assertThat(result.text()).contains("not done: ", "pekko-raft.node.learner = true");
+    assertThat(result.code()).isEqualTo(1);
   }
 
   private static RaftGroupSetup counterOn(String group, String... ids) {
@@ -303,7 +303,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void a_storage_node_is_vacated_before_its_removal_and_partitions_elsewhere_count() {
+  void remove_drains_a_storage_node_first_and_commands_cover_remote_partitions() {
     String placed =
         """
         include classpath("pekko-raft-journal.conf")
@@ -325,11 +325,11 @@ class AllGroupsToolTest {
 
     // One of the replicas of d can only move to c.
     systems.kill("c");
-    Said early = raft("remove", "d", "--wait", "3");
+    Result early = raft("remove", "d", "--wait", "3");
     assertThat(early.text()).contains("partly done: d still stores [jou", "repeat");
     assertThat(early.code()).isEqualTo(1);
     assertThat(raft("members", "--group", "journal-placement").text()).contains("\nd ");
-    Said tooFew = raft("remove", "a");
+    Result tooFew = raft("remove", "a");
     assertThat(tooFew.text()).contains("not done: 'a' cannot be retired");
     assertThat(tooFew.code()).isEqualTo(1);
 
@@ -386,25 +386,25 @@ class AllGroupsToolTest {
         placement);
   }
 
-  /** It takes Pekko's warnings to find a system by its port. */
+  /** The tool can find an actor system by its port only if Pekko logs warnings. */
   private PekkoRaft start(String id, String settings) {
     ActorSystem<Void> system = systems.start(id, settings + "pekko.loglevel = WARNING");
     running.put(id, system);
     return PekkoRaft.get(system);
   }
 
-  private Said raft(String... words) {
+  private Result raft(String... words) {
     List<String> arguments = new ArrayList<>(List.of("--member", "127.0.0.1:" + systems.port("a")));
     arguments.addAll(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int code = RaftTool.run(out, arguments.toArray(String[]::new));
-    return new Said(code, out.toString(UTF_8));
+    return new Result(code, out.toString(UTF_8));
   }
 
   private void assertDone(String text, String... words) {
-    Said said = raft(words);
-    assertThat(said.text()).contains(text);
-    assertThat(said.code()).as(said.text()).isZero();
+    Result result = raft(words);
+    assertThat(result.text()).contains(text);
+    assertThat(result.code()).as(result.text()).isZero();
   }
 
   private void awaitHealth(String text) {

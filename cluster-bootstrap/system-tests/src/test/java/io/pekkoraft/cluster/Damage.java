@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** What befalls a file at rest. */
+/** Ways to damage a stored file. */
 public enum Damage {
   FLIPPED,
   TRUNCATED,

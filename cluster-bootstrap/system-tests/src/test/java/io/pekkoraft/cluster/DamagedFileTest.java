@@ -34,15 +34,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever befalls a file of its data directory, a member counts again without a person. */
+/** A member rejoins without an operator after damage to any file in its data directory. */
 class DamagedFileTest {
   private static final SimulatedStorageProvider DISK = new SimulatedStorageProvider();
   private static final Path DATA = Path.of("/data");
 
-  /** So many that the group 'counter' has a snapshot; 'other' has none. */
+  /** Enough commands for a snapshot of the group 'counter'. The group 'other' has no snapshot. */
   private static final int COMMANDS = 30;
 
-  /** Done once, by the next process that starts, before it opens anything. */
+  /** Actions that the next starting process runs before it opens any file. */
   private final Queue<Runnable> atStart = new ArrayDeque<>();
 
   private final List<OperatorException> refusals = new ArrayList<>();
@@ -77,7 +77,7 @@ class DamagedFileTest {
     return cluster;
   }
 
-  /** Restarts a, so that the files it has deleted are gone for sure and are not listed. */
+  /** Restarts node a, so that its file deletions are durable and the files are no longer listed. */
   private static void settleFiles(ApplicationCluster cluster) {
     cluster.elapse(Duration.ofSeconds(1));
     cluster.crash("a");
@@ -86,7 +86,7 @@ class DamagedFileTest {
     cluster.elapse(Duration.ofSeconds(2));
   }
 
-  /** All files in and below a directory of a process that runs, with their content. */
+  /** Reads all files below a directory of a running process. */
   private static Map<Path, byte[]> files(ApplicationCluster cluster, String name, Path directory)
       throws IOException {
     Map<Path, byte[]> files = new TreeMap<>();
@@ -127,7 +127,7 @@ class DamagedFileTest {
   }
 
   @Test
-  void a_member_that_cannot_read_who_it_is_comes_back_as_a_new_one() {
+  void a_member_with_an_unreadable_identity_rejoins_as_a_new_member() {
     try (ApplicationCluster cluster = cluster(3, "")) {
       restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
       votesAgain(cluster);
@@ -140,7 +140,7 @@ class DamagedFileTest {
 
   @ParameterizedTest
   @CsvSource({"3, pekko-raft.node.readmission = by-operator", "1, ''"})
-  void a_member_that_is_not_to_come_back_or_is_alone_waits_for_a_person(
+  void a_damaged_member_needs_an_operator_if_readmission_is_manual_or_it_is_alone(
       int processes, String settings) throws IOException {
     try (ApplicationCluster cluster = cluster(processes, settings)) {
       Set<Path> before = files(cluster, "a", DATA).keySet();
@@ -152,10 +152,10 @@ class DamagedFileTest {
     }
   }
 
-  /** Damage shows at a start, and by then each member has set its data aside. */
+  /** Each member detects the damage at startup, and sets its data aside before an operator can act. */
   @ParameterizedTest
   @ValueSource(strings = {"IDENTITY", "journal/store"})
-  void when_all_wait_to_come_back_the_groups_are_recovered_from_what_is_set_aside(
+  void if_all_members_are_damaged_the_groups_are_recovered_from_the_set_aside_data(
       String file, @TempDir Path copies) throws IOException {
     List<Path> survivors = new ArrayList<>();
     Map<String, String> sound;
@@ -193,14 +193,14 @@ class DamagedFileTest {
   @Tag("sweep")
   @ParameterizedTest
   @EnumSource
-  void any_file_of_a_founder_is_damaged(Damage damage) throws IOException {
+  void a_founder_survives_damage_to_any_file(Damage damage) throws IOException {
     damageEachFile(damage, cluster -> {});
   }
 
   @Tag("sweep")
   @ParameterizedTest
   @EnumSource
-  void any_file_of_a_member_that_has_come_back_is_damaged(Damage damage) throws IOException {
+  void a_readmitted_member_survives_damage_to_any_file(Damage damage) throws IOException {
     damageEachFile(
         damage,
         cluster -> {
@@ -237,7 +237,7 @@ class DamagedFileTest {
 
   @Tag("sweep")
   @Test
-  void the_power_goes_while_the_identity_is_replaced() {
+  void a_member_survives_a_power_loss_while_its_identity_is_replaced() {
     for (int calls = 1; calls <= 25; calls++) {
       try (ApplicationCluster cluster = cluster(3, "")) {
         int more = calls;

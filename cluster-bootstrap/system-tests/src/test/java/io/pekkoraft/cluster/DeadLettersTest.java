@@ -13,15 +13,15 @@ import java.util.List;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.junit.jupiter.api.Test;
 
-/** What members send to one that is down. */
+/** Messages to a stopped member must not crowd out the application's dead letters. */
 class DeadLettersTest {
 
   @Test
-  void what_members_say_does_not_hide_the_dead_letters_of_the_application()
+  void protocol_messages_are_not_logged_as_dead_letters()
       throws ClassNotFoundException {
     Config bindings =
         ConfigFactory.defaultReference().getConfig("pekko.actor.serialization-bindings");
-    List<String> said = new ArrayList<>();
+    List<String> messageTypes = new ArrayList<>();
     for (var binding : bindings.entrySet()) {
       String name = ConfigUtil.splitPath(binding.getKey()).get(0);
       boolean isStored =
@@ -31,10 +31,10 @@ class DeadLettersTest {
       boolean isForApplication =
           name.equals(RaftRequestException.class.getName()) || name.contains(".example.");
       if (name.startsWith("io.pekkoraft.") && !isStored && !isForApplication) {
-        said.add(name);
+        messageTypes.add(name);
         assertThat(DeadLetterSuppression.class).isAssignableFrom(Class.forName(name));
       }
     }
-    assertThat(said).contains("io.pekkoraft.message.NodeCommand$Envelope");
+    assertThat(messageTypes).contains("io.pekkoraft.message.NodeCommand$Envelope");
   }
 }

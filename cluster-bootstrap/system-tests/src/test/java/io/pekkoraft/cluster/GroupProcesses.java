@@ -16,10 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
-/**
- * Three {@link ManyGroupsProcess}es with a member of every group each, and an {@link
- * IdleClientsProcess} if asked for. A process starts a group when it is first asked about it.
- */
+/** Runs three {@link ManyGroupsProcess}es, each with one member of every group, and optionally an {@link IdleClientsProcess}. A process starts a group when it is first asked about that group. */
 final class GroupProcesses implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c");
   static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -33,7 +30,7 @@ final class GroupProcesses implements AutoCloseable {
     DEFAULT(""),
     SLEEPING("pekko-raft.sleep.after = 500 ms, pekko-raft.direct-completion = on"),
 
-    /** Sleeping groups that a forms alone. Then b joins them, and c joins them as a learner. */
+    /** Sleeping groups formed by node a alone. Node b joins as a voter, and node c as a learner. */
     GROWN(SLEEPING.settings),
     WITH_SLEEPING_CLIENTS("pekko-raft.sleep { after = 500 ms, clients = on }");
 
@@ -98,7 +95,7 @@ final class GroupProcesses implements AutoCloseable {
         .until(() -> sum("led", groups), led -> led == groups);
   }
 
-  /** Waits until all groups are led, and each member knows the two others. */
+  /** Waits until all groups have leaders, and each member knows the other two. */
   void awaitComplete(int groups) {
     awaitLeaders(groups);
     await("all groups have three members")
@@ -106,19 +103,19 @@ final class GroupProcesses implements AutoCloseable {
             () -> sum("complete", groups), complete -> complete == (long) groups * members.size());
   }
 
-  /** A wait for a question that gives the processes a lot to do. */
+  /** Returns a wait that polls slowly, for conditions that are expensive to check. */
   ConditionFactory await(String what) {
     return Waiting.await(what + "; the logs are in " + directory)
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(2));
   }
 
-  /** Lets the first process lead the first groups. */
+  /** Transfers the leadership of the first {@code groups} groups to the first process. */
   void handOver(int groups) throws InterruptedException {
     var unused = sum(members.subList(1, members.size()), "hand-over", groups);
   }
 
-  /** The heap that each member has added since the processes had one group and used so much. */
+  /** Returns the heap per additional member, given the total heap in bytes with one group. */
   double kibOfEachMember(int groups, long heapOfOne) throws InterruptedException {
     return (sum("heap", groups) - heapOfOne) / 1024.0 / members.size() / (groups - 1);
   }

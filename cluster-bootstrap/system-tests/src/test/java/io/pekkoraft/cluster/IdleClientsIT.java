@@ -46,7 +46,7 @@ class IdleClientsIT {
     }
   }
 
-  /** Each client writes once, and is then left alone. */
+  /** Returns the heap in use after each client has written once and become idle. */
   private static long idleHeap(GroupProcesses processes, Running clients, int count)
       throws InterruptedException {
     assertThat(processes.ask(clients, "write", count)).isEqualTo(count);

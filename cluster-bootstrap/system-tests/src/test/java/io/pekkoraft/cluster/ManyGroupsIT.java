@@ -51,7 +51,7 @@ class ManyGroupsIT {
   }
 
   @Test
-  void sleeping_groups_notice_a_kill_and_are_all_led_again() throws Exception {
+  void sleeping_groups_detect_a_kill_and_elect_new_leaders() throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, Kind.DEFAULT)) {
       killLeaderOfMost(processes);
       processes.awaitLeaders(GROUPS, FAILOVER);
@@ -64,7 +64,7 @@ class ManyGroupsIT {
   }
 
   @Test
-  void groups_that_stay_awake_are_all_led_again_after_a_kill_and_confirm_writes() throws Exception {
+  void awake_groups_elect_new_leaders_after_a_kill_and_confirm_writes() throws Exception {
     writeToAllAfterKill(Kind.AWAKE);
   }
 

@@ -35,44 +35,44 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code bin/raft} and an application that embeds groups, and serves no HTTP. */
+/** Runs {@code bin/raft} against an application that embeds groups and has no HTTP server. */
 @Tag("slow")
 class RemoteToolTest {
-  /** As by default: it takes Pekko's warnings to find a system by its port. */
-  private static final String USUAL = "pekko.loglevel = WARNING\n";
+  /** The tool can find an actor system by its port only if Pekko logs warnings, as by default. */
+  private static final String LOG_WARNINGS = "pekko.loglevel = WARNING\n";
 
-  private static final String JOINS = USUAL + "pekko-raft.node.join = true\n";
+  private static final String JOINS = LOG_WARNINGS + "pekko-raft.node.join = true\n";
 
-  private static final String[] LOOKS = {"members", "--wait", "2"};
+  private static final String[] LIST_MEMBERS = {"members", "--wait", "2"};
 
   @TempDir Path temp;
 
-  private record Said(int code, String text) {}
+  private record Result(int code, String text) {}
 
-  private static Said raft(String member, String... words) {
+  private static Result raft(String member, String... words) {
     List<String> arguments = new ArrayList<>(List.of("--member", member, "--timeout", "5"));
     arguments.addAll(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int code = RaftTool.run(out, arguments.toArray(String[]::new));
-    return new Said(code, out.toString(UTF_8));
+    return new Result(code, out.toString(UTF_8));
   }
 
-  private static Said raft(Systems systems, String id, String... words) {
+  private static Result raft(Systems systems, String id, String... words) {
     return raft("127.0.0.1:" + systems.port(id), words);
   }
 
-  private static void assertDone(String text, Said said) {
-    assertThat(said.text()).contains(text);
-    assertThat(said.code()).as(said.text()).isZero();
+  private static void assertDone(String text, Result result) {
+    assertThat(result.text()).contains(text);
+    assertThat(result.code()).as(result.text()).isZero();
   }
 
   private static RaftMember start(Systems systems, String id, String settings) {
     return PekkoRaft.get(systems.start(id, settings)).start("counter", new Counter());
   }
 
-  /** Three that form a group; returns when it has a leader. */
+  /** Forms a group of three, and waits until it has a leader. */
   private static void form(Systems systems, String settings) {
-    String founders = USUAL + systems.members("a", "b", "c") + settings;
+    String founders = LOG_WARNINGS + systems.members("a", "b", "c") + settings;
     start(systems, "a", founders);
     start(systems, "b", founders);
     Systems.count(start(systems, "c", founders), "first");
@@ -80,13 +80,13 @@ class RemoteToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void it_shows_and_changes_the_members_by_the_address_of_one(String tcp) {
+  void the_address_of_one_member_suffices_to_list_and_change_the_members(String tcp) {
     String settings = "pekko-raft.lane.enabled = " + tcp + '\n';
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       form(systems, settings);
       start(systems, "d", JOINS + settings);
       assertDone("d votes", raft(systems, "a", "add", "d"));
-      Said members = raft(systems, "d", "members");
+      Result members = raft(systems, "d", "members");
       assertDone("leads ", members);
       assertThat(members.text().lines())
           .hasSize(5)
@@ -94,18 +94,18 @@ class RemoteToolTest {
 
       assertDone("a is no member any more", raft(systems, "a", "remove", "a"));
       assertDone(" leads", raft(systems, "c", "transfer"));
-      Said status = raft(systems, "c", "status");
+      Result status = raft(systems, "c", "status");
       assertDone("  leader  term", status);
       assertThat(status.text()).contains("b  ", "c  ", "d  ").doesNotContain("a  ", "answer");
 
-      Said why = raft(systems, "c", "why");
+      Result why = raft(systems, "c", "why");
       assertDone(" leads term ", why);
       assertThat(why.text()).contains("has all of the log", "what has changed:", " s ago: ");
       assertDone("c ", raft(systems, "c", "why", "c"));
     }
   }
 
-  private static Said init(Systems systems, String input, String... options) {
+  private static Result init(Systems systems, String input, String... options) {
     List<String> arguments =
         new ArrayList<>(List.of("init", "--member", "127.0.0.1:" + systems.port("a")));
     arguments.addAll(List.of(options));
@@ -113,20 +113,20 @@ class RemoteToolTest {
     Console console =
         new Console(Map.of(), new ByteArrayInputStream(input.getBytes(UTF_8)), out, out);
     int code = RaftCommand.run(console, arguments.toArray(String[]::new));
-    return new Said(code, out.toString(UTF_8));
+    return new Result(code, out.toString(UTF_8));
   }
 
   @Test
   void init_names_the_waiting_groups_and_forms_them_only_after_a_yes() {
     try (Systems systems = new Systems(temp, "a", "b")) {
       RaftMember a = start(systems, "a", JOINS);
-      Said early = init(systems, "yes\n", "--wait", "1");
+      Result early = init(systems, "yes\n", "--wait", "1");
       assertThat(early.text()).contains("not formed: 'b' at", "does not answer");
       assertThat(early.code()).isEqualTo(1);
 
-      CompletableFuture<Said> asked = CompletableFuture.supplyAsync(() -> init(systems, "no\n"));
+      CompletableFuture<Result> asked = CompletableFuture.supplyAsync(() -> init(systems, "no\n"));
       RaftMember b = start(systems, "b", JOINS);
-      Said declined = asked.join();
+      Result declined = asked.join();
       assertThat(declined.text())
           .contains("plan: a, b form these groups", "  counter", "nothing was changed");
       assertThat(declined.code()).isEqualTo(1);
@@ -146,14 +146,11 @@ class RemoteToolTest {
     }
   }
 
-  /**
-   * The groups sleep, because a member that is awake counts as degraded from a pause of two seconds
-   * until its next heartbeat. The state of a sleeping member does not age.
-   */
+  /** The groups sleep to keep the test stable. After a pause of two seconds, an awake member is reported as degraded until its next heartbeat, whereas a sleeping member is not. */
   @Test
-  void groups_counts_many_groups_and_names_the_troubled_ones_first() {
+  void the_groups_command_summarizes_many_groups_and_lists_unhealthy_ones_first() {
     try (Systems systems = new Systems(temp, "a")) {
-      ActorSystem<Void> system = systems.start("a", USUAL + "pekko-raft.sleep.after = 100 ms");
+      ActorSystem<Void> system = systems.start("a", LOG_WARNINGS + "pekko-raft.sleep.after = 100 ms");
       Sleepers sleepers = new Sleepers(new AtomicInteger());
       NodeObservers.add(system, (group, self) -> sleepers);
       PekkoRaft raft = PekkoRaft.get(system);
@@ -162,7 +159,7 @@ class RemoteToolTest {
       members.forEach(member -> Systems.count(member, "first"));
       Systems.await("all groups sleep", () -> sleepers.count().get() == 60);
       assertThat(raft(systems, "a", "groups"))
-          .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
+          .isEqualTo(new Result(0, "60 groups: 60 healthy\na leads 60\n"));
       assertThat(raft(systems, "a", "why").text())
           .contains("group g0:\na leads", "group g59:\na leads");
       assertThat(raft(systems, "a", "why", "--group", "g").text())
@@ -171,7 +168,7 @@ class RemoteToolTest {
       members
           .subList(48, 60)
           .forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
-      Said troubled = raft(systems, "a", "groups");
+      Result troubled = raft(systems, "a", "groups");
       assertThat(troubled.code()).isEqualTo(1);
       assertThat(troubled.text())
           .startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped")
@@ -185,10 +182,10 @@ class RemoteToolTest {
   }
 
   @Test
-  void why_names_a_follower_that_applies_nothing_and_one_that_is_down() {
+  void the_why_command_reports_a_follower_that_stopped_applying_or_is_down() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
-      RaftMember a = start(systems, "a", USUAL);
-      RaftMember b = start(systems, "b", USUAL);
+      RaftMember a = start(systems, "a", LOG_WARNINGS);
+      RaftMember b = start(systems, "b", LOG_WARNINGS);
       Counter broken =
           new Counter() {
             @Override
@@ -201,12 +198,12 @@ class RemoteToolTest {
               throw new IllegalStateException("broken");
             }
           };
-      RaftMember c = PekkoRaft.get(systems.start("c", USUAL)).start("counter", broken);
+      RaftMember c = PekkoRaft.get(systems.start("c", LOG_WARNINGS)).start("counter", broken);
       Systems.count(a, "first");
       Systems.await(
           "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
       Systems.await("c follows", () -> a.leadership() != null || b.leadership() != null);
-      // A new leader learns of it only with c's answer to a heartbeat.
+      // A new leader learns of the failure only from c's heartbeat reply.
       Systems.await(
           "the leader has heard of it",
           () -> raft(systems, "a", "why").text().contains("c says: "));
@@ -248,8 +245,8 @@ class RemoteToolTest {
   @Test
   void several_groups_are_all_shown_unless_one_is_named() {
     try (Systems systems = new Systems(temp, "a")) {
-      PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
-      Said none = raft(systems, "a", "members");
+      PekkoRaft raft = PekkoRaft.get(systems.start("a", LOG_WARNINGS));
+      Result none = raft(systems, "a", "members");
       assertThat(none.text()).contains("is a member of no group");
       assertThat(none.code()).isEqualTo(1);
 
@@ -260,7 +257,7 @@ class RemoteToolTest {
       assertDone("a  leader", raft(systems, "a", "status", "--group", "coordination"));
 
       Systems.count(raft.start("orders", new Counter()), "first");
-      Said several = raft(systems, "a", "members");
+      Result several = raft(systems, "a", "members");
       assertThat(several.text())
           .containsSubsequence("group orders:", "group stock:", "group coordination:");
       assertThat(several.code()).isZero();
@@ -270,50 +267,50 @@ class RemoteToolTest {
   }
 
   @Test
-  void who_cannot_be_asked_is_told_apart_by_the_deadline() throws Exception {
+  void each_cause_of_an_unreachable_member_gets_its_own_error() throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (Systems systems = new Systems(temp, "a");
         Socket nobody = new Socket();
         ServerSocket silent = new ServerSocket(0, 5, loopback)) {
-      nobody.bind(new InetSocketAddress(loopback, 0)); // nor can anybody else listen there
-      assertRefused("nobody can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LOOKS));
-      assertRefused("NAME@127.0.0.1:", raft("127.0.0.1:" + silent.getLocalPort(), LOOKS));
+      nobody.bind(new InetSocketAddress(loopback, 0)); // Reserves the port without listening.
+      assertRefused("nobody can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LIST_MEMBERS));
+      assertRefused("NAME@127.0.0.1:", raft("127.0.0.1:" + silent.getLocalPort(), LIST_MEMBERS));
 
-      systems.start("a", USUAL); // Pekko alone
+      systems.start("a", LOG_WARNINGS); // Pekko without pekko-raft
       String a = "127.0.0.1:" + systems.port("a");
-      assertRefused("runs no pekko-raft", raft("shop@" + a, LOOKS));
-      assertRefused("--config FILE", raft(a, LOOKS));
+      assertRefused("runs no pekko-raft", raft("shop@" + a, LIST_MEMBERS));
+      assertRefused("--config FILE", raft(a, LIST_MEMBERS));
 
-      Said malformed = raft("127.0.0.1", LOOKS);
+      Result malformed = raft("127.0.0.1", LIST_MEMBERS);
       assertThat(malformed.text()).contains("--member takes HOST:PORT");
       assertThat(malformed.code()).isEqualTo(2);
     }
   }
 
-  private static void assertRefused(String text, Said said) {
-    assertThat(said.text()).startsWith("not done: ").contains(text);
-    assertThat(said.code()).isEqualTo(1);
+  private static void assertRefused(String text, Result result) {
+    assertThat(result.text()).startsWith("not done: ").contains(text);
+    assertThat(result.code()).isEqualTo(1);
   }
 
   @Test
-  void with_tls_it_shows_a_certificate_as_the_application_does() throws Exception {
+  void with_tls_the_tool_presents_the_certificate_of_the_application() throws Exception {
     Certificates certificates = new Certificates(Files.createDirectory(temp.resolve("keys")));
     certificates.create("shop", "ip:127.0.0.1");
     String tls = certificates.configuration("shop", "shop");
-    Path file = Files.writeString(temp.resolve("application.conf"), tls + USUAL);
+    Path file = Files.writeString(temp.resolve("application.conf"), tls + LOG_WARNINGS);
     try (Systems systems = new Systems(temp, "a")) {
-      RaftMember member = start(systems, "a", USUAL + tls);
+      RaftMember member = start(systems, "a", LOG_WARNINGS + tls);
       Systems.count(member, "first");
       assertDone("a        leads", raft(systems, "a", "members", "--config", file.toString()));
-      assertRefused("--config FILE", raft("127.0.0.1:" + systems.port("a"), LOOKS));
+      assertRefused("--config FILE", raft("127.0.0.1:" + systems.port("a"), LIST_MEMBERS));
     }
   }
 
-  /** A busy machine may elect meanwhile: then it is asked again. */
-  private static boolean isRemoved(DistantMember by, NodeId who, Duration soon) {
-    Configuration present = by.status("counter", soon).toCompletableFuture().join().configuration();
+  /** Tries to remove a member. Callers retry, because a busy machine can cause an election. */
+  private static boolean isRemoved(DistantMember by, NodeId who, Duration timeout) {
+    Configuration present = by.status("counter", timeout).toCompletableFuture().join().configuration();
     return present.member(who) == null
-        || by.changeMembers("counter", present, present.without(who), soon)
+        || by.changeMembers("counter", present, present.without(who), timeout)
                 .toCompletableFuture()
                 .join()
             instanceof MembershipOutcome.Changed;
@@ -326,11 +323,11 @@ class RemoteToolTest {
       ActorSystem<Void> client =
           systems.startAs("office", "client", "pekko-raft.node { id = \"\", data-dir = \"\" }");
       DistantMember a = DistantMember.at(client, "pekko://shop@127.0.0.1:" + systems.port("a"));
-      Duration soon = Duration.ofSeconds(20);
-      assertThat(a.groups(soon).toCompletableFuture().get()).containsExactly("counter");
-      Systems.await("c is removed", () -> isRemoved(a, NodeId.of("c"), soon));
-      assertThat(a.status("none", soon))
-          .failsWithin(soon)
+      Duration timeout = Duration.ofSeconds(20);
+      assertThat(a.groups(timeout).toCompletableFuture().get()).containsExactly("counter");
+      Systems.await("c is removed", () -> isRemoved(a, NodeId.of("c"), timeout));
+      assertThat(a.status("none", timeout))
+          .failsWithin(timeout)
           .withThrowableThat()
           .withMessageContaining("the group 'none' has no member at");
     }

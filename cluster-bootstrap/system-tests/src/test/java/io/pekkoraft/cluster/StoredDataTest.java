@@ -45,20 +45,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Data directories of three nodes that were written by earlier releases, and crashed, are opened by
- * the present code: {@code src/test/compatibility/StoredData.java} has made them, and says what is
- * in them.
- */
+/** The current build opens the data directories of three crashed nodes of earlier releases. {@code src/test/compatibility/StoredData.java} created the directories and shows their contents. */
 @Tag("slow")
 class StoredDataTest {
   private static final List<String> IDS = List.of("a", "b", "c");
 
   @TempDir Path temp;
 
-  /**
-   * Terms, votes, members, and the hash of all entries up to each: line by line, as it was said.
-   */
+  /** Compares terms, votes, members and chain hashes with the release's own dump. */
   @ParameterizedTest
   @EnumSource
   void every_event_and_snapshot_is_read_as_by_the_release(Release release) throws IOException {
@@ -86,7 +80,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @EnumSource
-  void an_application_that_is_rebuilt_goes_on_where_it_was(Release release) throws Exception {
+  void an_upgraded_application_resumes_with_its_stored_state(Release release) throws Exception {
     release.unpack("nodes.zip", temp);
     Map<String, KeyValueStore> keys = new TreeMap<>();
     Map<String, KeyValueStore> stock = new TreeMap<>();
@@ -95,7 +89,7 @@ class StoredDataTest {
     try (Systems systems = new Systems(temp, IDS.toArray(String[]::new))) {
       for (String id : IDS) {
         ActorSystem<Void> system = systems.start(id, "pekko-raft.node.cluster = stored");
-        ServerState served = new ServerState(); // what the runnable node runs
+        ServerState served = new ServerState(); // the server's state machine
         PekkoRaft.get(system).start("kv", served);
         keys.put(id, served.store());
         start(system, "stock", stock.computeIfAbsent(id, any -> new KeyValueStore()));
@@ -128,7 +122,7 @@ class StoredDataTest {
     }
   }
 
-  /** The application's own persistent actor is there, too. */
+  /** The recovery also preserves the events of the application's own persistent actor. */
   @Test
   void the_last_member_recovers_its_groups() throws Exception {
     Release.V0_1_0.unpack("nodes.zip", temp);
@@ -151,7 +145,7 @@ class StoredDataTest {
   }
 
   @Test
-  void the_members_of_its_groups_change() throws Exception {
+  void a_group_from_an_old_release_can_change_its_members() throws Exception {
     Release.V0_1_0.unpack("nodes.zip", temp);
     String settings = "pekko-raft.node.cluster = stored\n";
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
@@ -192,7 +186,7 @@ class StoredDataTest {
     return PekkoRaft.get(system).start(group, store);
   }
 
-  /** Follows the log until this member has applied all that was committed. */
+  /** Waits until the store holds all keys and values that the release committed. */
   private void awaitAll(String group, KeyValueStore store) throws IOException {
     Map<String, String> expected =
         Files.readAllLines(temp.resolve(group)).stream()

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Everything was written twice: before d took its snapshot, and after. */
+  /** Everything was written twice: before and after node d took its snapshot. */
   private static final List<String> NAMES = List.of("early", "late");
 
   private final Set<String> effects = ConcurrentHashMap.newKeySet();
@@ -130,10 +130,7 @@ class StoredGroupsTest {
     }
   }
 
-  /**
-   * The baselines name a limit on idempotency keys from 0.4.0 on. Their keys fill less than a
-   * quarter of 2 MiB, so this setting takes effect only in a group that has read the stored limit.
-   */
+  /** Since 0.4.0, the baselines store a size limit for idempotency keys. Their keys fill less than a quarter of the configured 2 MiB, so that setting takes effect only if the group has read the stored limit. */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;
     Systems.await(

@@ -13,14 +13,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import javax.tools.ToolProvider;
 
-/**
- * The version that follows this one: it says more in all that it says, understands more, and speaks
- * a newer version of connections. Made of today's source.
- */
+/** Builds a simulated future version by patching the current source. That version appends fields to every message, has an additional feature, and uses a newer transport protocol. */
 final class LaterVersion {
   private static final Path SOURCE = Checkout.file("node/src/main/java/io/pekkoraft");
 
-  /** Of each file, what there is and what takes its place. */
+  /** The text replacements for each file. */
   private static final Map<String, Map<String, String>> CHANGES =
       Map.of(
           "codec/WireCodec.java",
@@ -37,9 +34,9 @@ final class LaterVersion {
           Map.of("write(output, value);", "write(output, value); output.writeLong(7);"),
           "message/Feature.java",
           Map.of("RESULTS(0),", "RESULTS(0), OF_A_LATER_VERSION(17),"),
-          "codec/Traces.java", // fields behind it need it there always
+          "codec/Traces.java", // Appended fields require the optional traces to be written,
           Map.of("if (count > 0 || isFollowed) {", "if (count >= 0) {"),
-          "codec/ClientSerializers.java", // and the epoch too
+          "codec/ClientSerializers.java", // and also the optional epoch.
           Map.of("if (epoch != 0) {", "if (true) {"),
           "transport/Frames.java",
           Map.of(
@@ -51,8 +48,8 @@ final class LaterVersion {
   private LaterVersion() {}
 
   /**
-   * @param directory gets the changed classes
-   * @return a class path of the whole version
+   * @param directory the output directory for the patched classes
+   * @return the complete class path of the patched version
    */
   static String compile(Path directory) throws IOException {
     List<String> arguments = new ArrayList<>();
@@ -71,7 +68,7 @@ final class LaterVersion {
     return directory.resolve("classes") + System.getProperty("path.separator") + path;
   }
 
-  /** Their texts by name. Fails if today's source has not what is to be changed. */
+  /** Returns the patched sources by file name. Fails if a patch no longer applies. */
   static Map<String, String> changedFiles() throws IOException {
     Map<String, String> files = new TreeMap<>();
     for (Map.Entry<String, Map<String, String>> file : CHANGES.entrySet()) {

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@link MixedVersionsIT} runs seldom, and needs the later version to be made of today's source.
- */
+/** Detects outdated patches early, because {@link MixedVersionsIT}, which uses them, rarely runs. */
 class LaterVersionTest {
   @Test
-  void what_a_later_version_changes_is_in_the_source_of_today() throws IOException {
+  void the_patches_apply_to_the_current_source() throws IOException {
     assertThat(LaterVersion.changedFiles()).isNotEmpty();
   }
 }

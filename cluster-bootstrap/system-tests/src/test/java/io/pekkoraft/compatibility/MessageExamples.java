@@ -33,7 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An example of each message of members and of clients, each field with a value of its own. */
+/** An example of each peer and client message, with distinct values in its fields. */
 final class MessageExamples {
   private static final String TRACE = "00-0123456789abcdef0123456789abcdef-0123456789abcdef-01 x=1";
 

@@ -25,13 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Members of several versions in one group, all of which are upgraded in the end, one by one, while
- * clients go on. {@code -Draft.versions.seconds=N} has them run together under faults for so long
- * before that, one member hit at a time, with any version at each start. The versions are the
- * newest release, the present build with and without the feature {@code results}, and a {@link
- * LaterVersion}.
- */
+/** Runs members of several versions in one group, and upgrades them one by one under client load. The versions are the newest release, the current build with and without the feature {@code results}, and a {@link LaterVersion}.
+*
+* <p>{@code -Draft.versions.seconds=N} first injects faults for N seconds. Each fault hits one member, and each restart uses a random version. */
 @Tag("extended")
 class MixedVersionsIT {
   private static final long SECONDS = Long.getLong("raft.versions.seconds", 0);
@@ -39,18 +35,18 @@ class MixedVersionsIT {
   private static final int CLIENTS = 4;
   private static final int SESSIONS = 4;
 
-  /** Of operations, between two faults. */
+  /** The number of operations that must succeed between two faults. */
   private static final int PROGRESS = 100;
 
-  /** For any request until it is answered, however often it has to be sent. */
+  /** The latency limit for a request, including its retries. */
   private static final Duration LONGEST = Duration.ofSeconds(5);
 
-  /** Of a failure it is kept: what the members said is there. */
+  /** Holds the members' output, and is kept after a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
-  @Timeout(value = 3, unit = TimeUnit.HOURS) // as long as one asks for, and a minute
+  @Timeout(value = 3, unit = TimeUnit.HOURS) // Takes raft.versions.seconds plus a minute.
   void every_request_is_answered_while_members_of_four_versions_fail_and_are_upgraded()
       throws Exception {
     List<String> released =
@@ -111,7 +107,7 @@ class MixedVersionsIT {
     members.start(node, version);
   }
 
-  /** Waits until all members are there again, as an operator who stops the next one has to. */
+  /** Waits until all members are ready, as an operator would, and checks the clients' results. */
   private static void check(Clients clients, String fault) throws InterruptedException {
     clients.awaitReady(IDS.size());
     clients.awaitProgress(clients.acknowledged() + PROGRESS);
@@ -139,7 +135,7 @@ class MixedVersionsIT {
     assertThat(verdict.number(8)).as("given up").isZero();
   }
 
-  /** Messages that were not understood. */
+  /** Returns the output lines that report an undecodable message. */
   private static List<String> dropped(Path log) throws IOException {
     try (var lines = Files.lines(log)) {
       return lines

@@ -27,9 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A user's {@code switch} names all constants of an enum or all cases of a sealed type, and a
- * pattern names all components of a record. Such code no longer compiles, or throws, when there is
- * one more. japicmp, which compares everything else of these types, takes additions for harmless.
+ * Checks that released enums, sealed types and records have not grown. An added constant, case or component breaks a user's exhaustive {@code switch} or record pattern. japicmp checks the rest of these types, but treats additions as compatible.
  *
  * <p>A sealed type that was released with an internal case may gain further internal cases, because
  * a program that keeps to the API cannot name all of its cases.
@@ -77,10 +75,7 @@ class OfferedTypesTest {
           "testkit.Asked",
           "testkit.Counters$Kind");
 
-  /**
-   * The lists are closed: they say what 0.3.0 had already changed, and nothing is excused against
-   * that release or a later one. Put further values and cases into a new type.
-   */
+  /** Returns the incompatible changes made up to 0.3.0. Do not extend these lists: put new values and cases into a new type. */
   private static List<String> knownBreaks(Release release) {
     List<String> names = new ArrayList<>();
     if (release == Release.V0_1_0) {
@@ -117,7 +112,7 @@ class OfferedTypesTest {
   }
 
   @Test
-  void each_known_break_is_of_a_type_that_a_later_release_keeps_from_changing_again()
+  void each_type_with_a_known_break_is_covered_by_a_later_baseline()
       throws Exception {
     Set<String> fixed = partsByType(Release.V0_3_0).keySet();
     for (Release release : Release.values()) {

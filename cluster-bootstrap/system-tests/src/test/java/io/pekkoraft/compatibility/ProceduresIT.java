@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Replaces a member of the last release, with placed partitions, by the present manual and the
- * present {@code raft}, and then kills one more node. The carts sample cannot run on that release.
- */
+/** Replaces a member of a 0.3.0 cluster with placed partitions, using the current manual and {@code raft} tool, and then kills one more node. The carts sample cannot run on that release. */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {
@@ -73,7 +70,7 @@ class ProceduresIT {
   }
 
   @Test
-  void members_of_the_last_release_with_placed_partitions_are_replaced_too() throws Exception {
+  void the_tool_replaces_a_member_of_an_older_release_with_placed_partitions() throws Exception {
     start("abc", "abc");
     add("1", "1");
 
@@ -144,7 +141,7 @@ class ProceduresIT {
         a::output);
   }
 
-  /** Types a command that has to stand on the page. */
+  /** Checks that the manual contains the command, and runs it. */
   private String follow(String command) throws IOException {
     assertThat(Page.of("docs/operations/members.md").blocks("sh").stream().flatMap(String::lines))
         .contains(command);

@@ -30,7 +30,7 @@ final class ReleaseBuild {
   private ReleaseBuild() {}
 
   /**
-   * @param directory gets the sources and classes
+   * @param directory the output directory for sources and classes
    * @return a class path with the release, its libraries and the present test classes
    */
   static String build(Release release, Path directory) throws IOException {

@@ -206,7 +206,7 @@ class ReleasedProgramsIT {
     start(alone(Program.java(path, main, List.of(QUICK)))).awaitOutput("visitors: 1");
   }
 
-  /** Its POM starts the server, and fails unless that ends with the exit code 0. */
+  /** The project's POM starts the server, and fails the build unless it exits with code 0. */
   @ParameterizedTest
   @MethodSource("sinceTheJournal")
   void the_project_that_depends_on_the_server_starts_it(Release release) throws IOException {

@@ -64,7 +64,7 @@ public final class Shop {
 
   public record Items(List<String> items) implements Cbor {}
 
-  /** It saves a snapshot at every fifth event, and deletes the events up to the previous one. */
+  /** Saves a snapshot at every fifth event, and deletes the events up to the previous snapshot. */
   public static final class Cart extends EventSourcedBehavior<Add, String, Items> {
     public Cart(String id) {
       super(PersistenceId.of(CARTS.name(), id));

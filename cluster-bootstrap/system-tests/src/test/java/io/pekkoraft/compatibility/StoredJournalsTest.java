@@ -54,7 +54,7 @@ class StoredJournalsTest {
   private static final List<String> FOUNDERS = List.of("a", "b", "c");
   private static final String SETTINGS = Shop.SETTINGS + "pekko-raft.node.cluster = stored\n";
 
-  /** Everything was written twice: before a took its snapshots, and after. */
+  /** Everything was written twice: before and after node a took its snapshots. */
   private static final List<String> NAMES = List.of("early", "late");
 
   private static final List<String> CUSTOMERS = List.of("ann", "bob", "Jürgen", "dora");
@@ -167,7 +167,7 @@ class StoredJournalsTest {
     return SETTINGS + "pekko-raft.journal { replicas = 3, zone = zone-%s }".formatted(id);
   }
 
-  /** The directory {@code backups} has single files, and {@code sets} a set of raft backup. */
+  /** The directory {@code backups} has single files, and {@code sets} has a backup set. */
   static Stream<Arguments> archives() {
     return Stream.concat(backups(Release.V0_3_0, "backups"), backups(Release.V0_4_0, "sets"));
   }

@@ -49,13 +49,13 @@ class UpgradeIT {
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** With the times of 0.3.0, a node has stopped or is expelled long before this. */
+  /** With the timeouts of 0.3.0, a silent node stops or is expelled well within this time. */
   private static final Duration BEYOND_OLD_TIMES = Duration.ofSeconds(8);
 
-  /** With the present times, a silent node is expelled long after this. */
+  /** With the current timeouts, a silent node is expelled only long after this time. */
   private static final Duration WITHIN_NEW_TIMES = Duration.ofSeconds(25);
 
-  /** Of each process, between two steps. Together they fill the retained log. */
+  /** The rounds that each process completes between two steps, enough to fill the retained log. */
   private static final int ROUNDS = 10;
 
   private static final String PRESENT = Program.CLASS_PATH;
@@ -125,7 +125,7 @@ class UpgradeIT {
     upgradeMembers(classPath(Release.newest()));
   }
 
-  /** Members of 0.1.0 talk to no later version. */
+  /** Members of 0.1.0 cannot communicate with later versions. */
   static List<Release> olderReleases() {
     return Release.since(Release.V0_2_0).stream().filter(one -> one != Release.newest()).toList();
   }
@@ -165,7 +165,7 @@ class UpgradeIT {
       checkWatch(id);
     }
     for (String id : List.of("old-client", "new-client")) {
-      stop(id); // it checks that it kept its lock and its key all the time
+      stop(id); // On stopping, a client checks that it still holds its lock and its key.
     }
     checkThatAllMessagesWereUnderstood(ALL);
   }
@@ -196,7 +196,7 @@ class UpgradeIT {
    */
   private void upgradeCluster(String previous) throws Exception {
     application = ShardedApplication.class;
-    // No node is killed, so this does no harm, and lets 0.3.0 run on a slow machine.
+    // A long timeout lets 0.3.0 run on a slow machine, and is harmless since no node is killed.
     downingSettings = "pekko-raft.downing.stop-after = 20 s\n";
     for (String id : MEMBERS) {
       start(id, previous);
@@ -208,14 +208,10 @@ class UpgradeIT {
     checkCarts(0);
   }
 
-  /**
-   * An arbiter of 0.3.0 expels a silent node after 1.6 s. So until no voter has that version, new
-   * nodes stop their work before then. A new arbiter is patient with silent nodes of either
-   * version.
-   */
+  /** An arbiter of 0.3.0 expels a silent node after 1.6 s. While any voter runs that version, upgraded nodes must therefore stop their entities within that time. An upgraded arbiter applies the longer timeout to nodes of both versions. */
   @Test
   @Tag("extended")
-  void nodes_keep_the_times_of_0_3_0_in_freezes_until_the_last_voter_is_upgraded()
+  void nodes_keep_the_downing_timeouts_of_0_3_0_until_the_last_voter_is_upgraded()
       throws Exception {
     String previous = classPath(Release.V0_3_0);
     application = ShardedApplication.class;
@@ -231,19 +227,19 @@ class UpgradeIT {
 
     restart("a", PRESENT);
     Freeze.of("b", process("b").process().pid(), BEYOND_OLD_TIMES);
-    awaitRounds(); // it fails if a node has ended
+    awaitRounds(); // Fails if a node has exited.
     assertThat(stopsWhileOthersFreeze("a")).as("beside one old voter").isTrue();
 
     restart("b", PRESENT);
     awaitRounds();
     Freeze.of("c", process("c").process().pid(), BEYOND_OLD_TIMES);
-    awaitRounds(); // it fails if a node has ended
+    awaitRounds(); // Fails if a node has exited.
     assertThat(stopsWhileOthersFreeze("a")).as("beside new voters").isFalse();
     checkCarts(2);
   }
 
   /** Freezes the node until the others have removed it, and starts it again when it has ended. */
-  @SuppressWarnings("try") // the resource is the fault
+  @SuppressWarnings("try") // The resource only delimits the freeze.
   private void expelByFreeze(String id, String classPath) throws Exception {
     Running victim = process(id);
     Running other = process(id.equals("a") ? "b" : "a");
@@ -261,7 +257,7 @@ class UpgradeIT {
       running.remove(id);
       awaitRounds();
     } finally {
-      running.put(id, victim); // so that it is ended after a failure
+      running.put(id, victim); // Lets endAll() kill the process if the test fails.
     }
     await(id + " ends", () -> !victim.process().isAlive() || !victim.said("failed").isEmpty());
     kill(id);
@@ -271,7 +267,7 @@ class UpgradeIT {
     awaitRounds();
   }
 
-  @SuppressWarnings("try") // the resources are the fault
+  @SuppressWarnings("try") // The resources only delimit the freezes.
   private boolean stopsWhileOthersFreeze(String id) throws Exception {
     List<String> others = MEMBERS.stream().filter(other -> !other.equals(id)).toList();
     long before = stops(id);
@@ -291,7 +287,7 @@ class UpgradeIT {
         .count();
   }
 
-  /** Each process that was expelled can have added one item without learning of it. */
+  /** Each expelled process may have added one item without receiving the confirmation. */
   private void checkCarts(int expulsions) throws IOException, InterruptedException {
     pauseAll();
     process("a").process().tell("read");
@@ -327,7 +323,7 @@ class UpgradeIT {
     }
   }
 
-  /** The present members ({@link IdleApplication}) sleep, and spread the leaders of more groups. */
+  /** Runs {@link IdleApplication}, with sleep and leader balancing enabled on the current build. */
   @Test
   @Tag("extended")
   void an_idle_group_sleeps_only_while_no_member_of_0_2_0_runs() throws Exception {
@@ -354,14 +350,14 @@ class UpgradeIT {
 
     MEMBERS.forEach(id -> process(id).process().tell("leader any"));
     kill("a");
-    // Followers that nothing wakes would sleep for 35 s.
+    // Without a wake-up, the followers would sleep for 35 s.
     assertThat(board.await(this::hasLeader, Duration.ofSeconds(20)))
         .as("a leader is elected without a request; logs in %s", directory)
         .isTrue();
     write("b");
     awaitAll("sleep without a", ASLEEP);
 
-    // The others remember that a could sleep, so it may get wake-ups that it cannot read.
+    // The others still assume that node a supports sleep, and may send it unreadable wake-ups.
     start("a", previous);
     requireAwakeUnder("b");
     write("a");
@@ -374,7 +370,7 @@ class UpgradeIT {
     return running.values().stream().anyMatch(one -> one.lastStatusHas(LEADS, true));
   }
 
-  /** Nobody falls asleep during 40 status reports, which take ten times {@code sleep.after}. */
+  /** Checks that no member sleeps during 40 status reports, or ten times {@code sleep.after}. */
   private void requireAwakeUnder(String leader) throws InterruptedException {
     awaitAll("are ready", READY);
     MEMBERS.forEach(id -> process(id).process().tell("leader " + leader));

@@ -125,7 +125,7 @@ final class UpgradedApplication {
     long number = answer(shared.counter("rounds").add(1, TIMEOUT));
     answer(shared.map("written", Codec.text()).put("key-" + number, id, TIMEOUT));
 
-    // Nothing but the lock keeps two processes from reading the same value.
+    // Only the lock prevents two processes from reading the same value.
     RaftMap<String> guarded = shared.map("guarded", Codec.text());
     RaftHolding held = answer(shared.lock("turn").acquire(TIMEOUT));
     String before = Objects.requireNonNullElse(answer(guarded.get("n", TIMEOUT)).value(), "0");
@@ -150,7 +150,7 @@ final class UpgradedApplication {
     }
   }
 
-  /** Reports the keys that are there, then each new one. */
+  /** Reports the existing keys, then each new one. */
   private void watch() {
     RaftMap<String> written = shared.map("written", Codec.text());
     RaftMap.Entries<String> present = answer(written.entries("", "", TIMEOUT));

@@ -52,53 +52,48 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Processes of two versions understand each other. {@code src/test/compatibility/wire.txt} has an
- * example of all that they say, as the version under development writes it; {@code
- * -Draft.wire.record=true} writes it. Each release has a copy that never changes. What may change
- * is in {@code docs/format.md}.
- */
+/** Checks that the wire format stays compatible between versions. {@code src/test/compatibility/wire.txt} has an example of every message as the current build encodes it, and {@code -Draft.wire.record=true} regenerates that file. Each release has a frozen copy. {@code docs/format.md} lists the permitted changes. */
 class WireTest {
   private static final String FILE = "wire.txt";
   private static final Path RECORDED = Release.newest().baselines().resolveSibling(FILE);
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Reads what was said, and writes it as today. The first word of an example is one of these. */
+  /** Functions that decode and re-encode a message, keyed by the first word of the example's name. */
   private static final Map<String, UnaryOperator<byte[]>> KINDS =
       Map.ofEntries(
-          entry("member", said -> again(new EnvelopeSerializer(), said)),
-          entry("client", said -> again(new ClientSerializer(), said)),
-          entry("failure", said -> again(new RequestFailureSerializer(), said)),
+          entry("member", encoded -> again(new EnvelopeSerializer(), encoded)),
+          entry("client", encoded -> again(new ClientSerializer(), encoded)),
+          entry("failure", encoded -> again(new RequestFailureSerializer(), encoded)),
           entry("greeting", GreetingExamples::again),
-          entry("place", said -> again(new ListenAddressSerializer(), said)),
-          entry("part", said -> again(new PartSerializer(), said)),
-          entry("introduction", said -> again(new IntroductionSerializer(), said)),
-          entry("formation", said -> again(new FormationSerializer(), said)),
-          entry("coordination", said -> again(new CoordinationSerializer(), said)),
-          entry("downing", said -> again(new DowningSerializer(), said)),
-          entry("sent", said -> again(new AdminMessageSerializer(), said)),
-          entry("journal", said -> again(new OperatorMessageSerializer(), said)),
+          entry("place", encoded -> again(new ListenAddressSerializer(), encoded)),
+          entry("part", encoded -> again(new PartSerializer(), encoded)),
+          entry("introduction", encoded -> again(new IntroductionSerializer(), encoded)),
+          entry("formation", encoded -> again(new FormationSerializer(), encoded)),
+          entry("coordination", encoded -> again(new CoordinationSerializer(), encoded)),
+          entry("downing", encoded -> again(new DowningSerializer(), encoded)),
+          entry("sent", encoded -> again(new AdminMessageSerializer(), encoded)),
+          entry("journal", encoded -> again(new OperatorMessageSerializer(), encoded)),
           entry("question", QuestionExamples::questionAgain),
           entry("answer", QuestionExamples::answerAgain),
           entry("head", head -> head));
 
-  /** The others are frames, with a checksum. */
+  /** The kinds without a frame and checksum. */
   private static final List<String> PLAIN = List.of("question", "answer", "head");
 
-  /** These leave out a last field that is 0. A later version writes it before its own fields. */
+  /** Messages that omit their last field if it is 0. A later version writes it before any new fields. */
   private static final List<String> SHORTENED =
       List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
 
-  private static byte[] again(SerializerWithStringManifest serializer, byte[] said) {
+  private static byte[] again(SerializerWithStringManifest serializer, byte[] encoded) {
     try {
-      return serializer.toBinary(serializer.fromBinary(said, serializer.manifest(said)));
+      return serializer.toBinary(serializer.fromBinary(encoded, serializer.manifest(encoded)));
     } catch (NotSerializableException malformed) {
       throw new AssertionError(malformed);
     }
   }
 
-  private static byte[] again(String example, byte[] said) {
-    return Objects.requireNonNull(KINDS.get(kind(example))).apply(said);
+  private static byte[] again(String example, byte[] encoded) {
+    return Objects.requireNonNull(KINDS.get(kind(example))).apply(encoded);
   }
 
   private static String kind(String example) {
@@ -110,58 +105,57 @@ class WireTest {
   }
 
   @Test
-  void what_is_said_today_is_recorded() throws IOException {
+  void the_current_encoding_matches_the_recorded_one() throws IOException {
     if (Boolean.getBoolean("raft.wire.record")) {
       List<String> lines = new ArrayList<>();
-      examples().forEach((example, said) -> lines.add(example + " = " + HEX.formatHex(said)));
+      examples().forEach((example, encoded) -> lines.add(example + " = " + HEX.formatHex(encoded)));
       Files.write(RECORDED, lines);
     }
 
     Map<String, String> today = new TreeMap<>();
-    examples().forEach((example, said) -> today.put(example, HEX.formatHex(said)));
+    examples().forEach((example, encoded) -> today.put(example, HEX.formatHex(encoded)));
     assertThat(today)
         .as("-Draft.wire.record=true records it; first read 'Side by side' in docs/format.md")
         .isEqualTo(read(RECORDED));
   }
 
-  /** What has come since stands behind it. */
+  /** Fields added since the release follow the old ones, so the old body must be a prefix. */
   @ParameterizedTest
   @MethodSource("releases")
-  void what_a_release_says_is_read(Release release) throws IOException {
+  void the_messages_of_a_release_can_be_decoded(Release release) throws IOException {
     Map<String, String> examples = read(release.baselines().resolve(FILE));
     assertThat(examples).hasSizeGreaterThan(50);
     examples.forEach(
-        (example, said) -> {
-          byte[] today = again(example, HEX.parseHex(said));
+        (example, encoded) -> {
+          byte[] today = again(example, HEX.parseHex(encoded));
           assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
               .as(example)
-              .startsWith(said.substring(2 * bodyAt(example)));
+              .startsWith(encoded.substring(2 * bodyAt(example)));
         });
   }
 
-  /** Members of 0.1.0 talk to no later version. */
+  /** Members of 0.1.0 cannot communicate with later versions. */
   static List<Release> releases() {
     return Release.since(Release.V0_2_0);
   }
 
   @Test
-  void what_a_later_version_adds_is_passed_over() {
+  void fields_appended_by_a_later_version_are_ignored() {
     examples()
         .forEach(
-            (example, said) -> {
-              byte[] later = Arrays.copyOf(said, said.length + 3);
-              later[said.length + (SHORTENED.contains(example) ? 1 : 0)] = 1;
+            (example, encoded) -> {
+              byte[] later = Arrays.copyOf(encoded, encoded.length + 3);
+              later[encoded.length + (SHORTENED.contains(example) ? 1 : 0)] = 1;
               if (bodyAt(example) > 0) {
-                seal(later);
+                updateChecksum(later);
               }
-              assertThat(kind(example).equals("head") ? said : again(example, later))
+              assertThat(kind(example).equals("head") ? encoded : again(example, later))
                   .as(example)
-                  .isEqualTo(said);
+                  .isEqualTo(encoded);
             });
   }
 
-  /** Makes the checksum fit. */
-  private static void seal(byte[] frame) {
+  private static void updateChecksum(byte[] frame) {
     CRC32C crc = new CRC32C();
     crc.update(frame, Frame.PROLOGUE_BYTES, frame.length - Frame.PROLOGUE_BYTES);
     ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).putInt(2, (int) crc.getValue());

@@ -1,4 +1,4 @@
-/** What users rely on stays: types, settings, flags, routes, and what they have stored. */
+/** Tests that the API, wire format and stored data stay compatible with earlier releases. */
 @NullMarked
 package io.pekkoraft.compatibility;
 

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Gives a process the history that automatic sleep needs, without the cost of running groups. */
+/** Enables automatic sleep by pretending that a process has hosted many members. */
 public final class PastMembers {
   private PastMembers() {}
 
-  /** Counts more than {@link Pacer#FEW_MEMBERS} members, and removes them again. */
+  /** Registers more than {@link Pacer#FEW_MEMBERS} dummy members, and removes them again. */
   public static void addMany(ActorSystem<?> system) {
     List<Runnable> removals = new ArrayList<>();
     while (removals.size() <= Pacer.FEW_MEMBERS) {

@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/**
- * What the machine does to a writer that is no member: flushes 4 KiB on the members' disk, 50 times
- * a second. Reports {@code flushed AT NANOS}, counted from when the flush was due.
- */
+/** Measures the disk's baseline latency by flushing 4 KiB to the members' disk 50 times a second. Reports {@code flushed AT NANOS}, measured from the time at which the flush was due. */
 final class BareFlushes implements AutoCloseable {
   private static final long EVERY_NANOS = 20_000_000;
 

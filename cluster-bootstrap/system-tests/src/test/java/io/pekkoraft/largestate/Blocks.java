@@ -18,8 +18,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine whose state is a file that only grows, so that a captured state is the length
- * that the file had. A command of four bytes adds the block of that number; any other adds itself.
+ * A state machine whose state is an append-only file, so a capture only has to record the file's length. A four-byte command appends the block with that number. Any other command is appended as it is.
  *
  * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until the next
  * command is applied. That is an upper bound: it includes the wait for that command.
@@ -32,7 +31,7 @@ class Blocks implements StateMachine {
   private FileChannel file;
   private long unflushed;
 
-  /** Of the capture whose pause is not reported yet. */
+  /** The start time of the capture whose pause has not been reported yet. */
   private @Nullable Long pausedAt;
 
   Blocks(Path path) throws IOException {
@@ -50,7 +49,7 @@ class Blocks implements StateMachine {
     return ByteBuffer.allocate(Integer.BYTES).putInt(block).array();
   }
 
-  /** The state ends at its position. */
+  /** Returns the file. Its position marks the end of the state. */
   final FileChannel file() {
     return file;
   }
@@ -67,7 +66,7 @@ class Blocks implements StateMachine {
     return new byte[0];
   }
 
-  /** Flushes as it goes, as databases do: a burst would hold up all others on the disk. */
+  /** Flushes regularly, as databases do, because one large flush would stall other writers. */
   private void append(ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {
       unflushed += file.write(bytes);
@@ -86,7 +85,7 @@ class Blocks implements StateMachine {
     Thread applies = Thread.currentThread();
     try {
       long length = file.position();
-      InputStream in = Files.newInputStream(path); // a restored state is another file
+      InputStream in = Files.newInputStream(path); // Open now, since a restore replaces the file.
       return new CapturedState() {
         @Override
         public void writeTo(OutputStream out) throws IOException {

@@ -12,16 +12,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/**
- * A port on loopback that leads to another one, and delays all bytes in both directions. In a
- * process of its own, which keeps next to nothing: a garbage collection stops all links.
- */
+/** A loopback TCP proxy that delays all bytes in both directions. It runs in its own process and retains little memory, because a garbage collection would pause all links. */
 final class DelayedPort {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private static final int BUFFER = 128 * 1024;
 
-  /** Without a length at the end of a connection. */
+  /** A chunk of delayed bytes. A length of 0 marks the end of the connection. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Packet(byte[] bytes, int length, long dueNanos) {}
 
@@ -43,9 +40,9 @@ final class DelayedPort {
   }
 
   /**
-   * Ends with its input.
+   * Runs until standard input is closed.
    *
-   * @param arguments each {@code PORT:TARGET}
+   * @param arguments one {@code PORT:TARGET} for each link
    */
   public static void main(String[] arguments) throws IOException {
     for (String link : arguments) {
@@ -53,7 +50,7 @@ final class DelayedPort {
       DelayedPort delayed =
           new DelayedPort(
               Integer.parseInt(ports[0]), Integer.parseInt(ports[1]), LargeGroup.ROUND_TRIP);
-      beside(delayed::accept);
+      startThread(delayed::accept);
     }
     System.in.transferTo(OutputStream.nullOutputStream());
   }
@@ -74,8 +71,8 @@ final class DelayedPort {
   private void carry(Socket from, Socket to) throws IOException {
     to.setTcpNoDelay(true);
     BlockingQueue<Packet> underWay = new LinkedBlockingQueue<>();
-    beside(() -> read(from, underWay));
-    beside(
+    startThread(() -> read(from, underWay));
+    startThread(
         () -> {
           try (from;
               to) {
@@ -109,7 +106,7 @@ final class DelayedPort {
     }
   }
 
-  private static void beside(Task task) {
+  private static void startThread(Task task) {
     Thread thread =
         new Thread(
             () -> {

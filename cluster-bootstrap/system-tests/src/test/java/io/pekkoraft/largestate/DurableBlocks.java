@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Blocks} that outlive their process: a second file has the committed length and place. */
+/** {@link Blocks} that survive a restart. A second file stores the committed length and log position. */
 final class DurableBlocks extends Blocks implements DurableState {
   private final Path committed;
 

@@ -4,10 +4,10 @@ import io.pekkoraft.failover.Report;
 import java.time.Duration;
 import java.util.List;
 
-/** How long things took, from reports {@code KIND AT NANOS}. */
+/** The durations of operations, from reports of the form {@code KIND AT NANOS}. */
 record Durations(List<Report> reports) {
 
-  /** Those that began then, or later. */
+  /** Returns the operations that began at or after the given time. */
   Durations since(long nanos) {
     return new Durations(reports.stream().filter(one -> begin(one) - nanos >= 0).toList());
   }
@@ -16,7 +16,7 @@ record Durations(List<Report> reports) {
     return new Durations(reports.stream().filter(one -> nanos(one) > least.toNanos()).toList());
   }
 
-  /** Those that were never under way at the same time as one of the others. */
+  /** Returns the operations that overlap with none of the others. */
   Durations apartFrom(Durations others) {
     return new Durations(
         reports.stream()
@@ -28,7 +28,7 @@ record Durations(List<Report> reports) {
     return reports.size();
   }
 
-  /** In ms; 0 if there are none. */
+  /** Returns the quantile in milliseconds, or 0 if there are no reports. */
   double quantile(double share) {
     long[] sorted = reports.stream().mapToLong(Durations::nanos).sorted().toArray();
     return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(share * sorted.length) - 1] / 1e6;

@@ -3,7 +3,7 @@ package io.pekkoraft.largestate;
 import io.pekkoraft.largestate.LargeGroup.Content;
 import java.util.zip.CRC32C;
 
-/** What {@link Blocks} hold after the commands of a test. */
+/** The expected content of {@link Blocks} after a test's commands. */
 final class ExpectedState {
   private final CRC32C sum = new CRC32C();
   private long length;
@@ -15,7 +15,7 @@ final class ExpectedState {
     }
   }
 
-  /** As many {@link SteadyWrites} as a state of this length has. */
+  /** Adds {@link SteadyWrites} commands until the state reaches the given length. */
   void addWritesUpTo(long stateLength) {
     byte[] command = SteadyWrites.command();
     while (length < stateLength) {

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/** The requests of {@link LargeJournal}. Ids have numbers, and each id has one event. */
+/** Sends the requests of {@link LargeJournal}. Persistence ids are numbered, and have one event each. */
 final class JournalLoad {
   /** The events are random bytes, so the store cannot compress them. */
   static final int EVENT_BYTES = 1000;
@@ -105,7 +105,7 @@ final class JournalLoad {
     return new SerializedValue(BYTE_ARRAY_SERIALIZER, "", bytes);
   }
 
-  /** Both are in microseconds. */
+  /** Returns the median and p99 latency in microseconds. */
   private static List<Long> medianAndP99(IntConsumer request) {
     long[] micros = new long[SAMPLES];
     for (int sample = 0; sample < SAMPLES; sample++) {

@@ -24,32 +24,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Three founders and a newcomer, as processes that are 10 ms of round trip apart. */
+/** Runs three founders and a newcomer as processes, with a round-trip time of 10 ms between them. */
 final class LargeGroup implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(5);
   static final Duration ROUND_TRIP = Duration.ofMillis(10);
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** The newcomer would have cores of its own: here it gets what the founders leave. */
-  private static final List<String> YIELDING = List.of("nice", "-n", "10");
+  /** Keeps the newcomer from taking the founders' CPU time, as if it had its own machine. */
+  private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
 
-  /** A collection stops all links for tens of ms: there is room for a whole run without one. */
+  /** Gives the proxy enough heap to avoid collections, which pause all links for tens of ms. */
   private static final List<String> UNCOLLECTED =
       List.of("-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-Xmn448m", "-XX:+AlwaysPreTouch");
 
-  /** A member that lacks only the writes of half a second has caught up. */
-  private static final int UNDER_WAY = 250;
+  /** A member counts as caught up if it lags by at most half a second of writes. */
+  private static final int MAX_LAG = 250;
 
-  /** After so many writes the log is cut. Without that, a new member would need no snapshot. */
+  /** Enough entries for a snapshot to compact the log, so that a new member needs the snapshot. */
   private static final int LONG_LOG = 4_000;
 
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
-  /** Of the state as a snapshot has it. */
+  /** The length and checksum of a snapshot of the state. */
   record Content(long length, long checksum) {}
 
   private final Path directory;
-  private final Path ofNewcomer;
+  private final Path newcomerDirectory;
   private final StateKind kind;
   private final List<String> options;
   private final ChildProcess links;
@@ -58,16 +58,16 @@ final class LargeGroup implements AutoCloseable {
   final List<Member> founders = List.of(new Member("a"), new Member("b"), new Member("c"));
   final Member newcomer = new Member("d");
 
-  /** One for each founder: they join and leave before anything is measured. */
+  /** Warm-up members, one for each founder, that join and leave before any measurement. */
   final List<Member> guests = List.of(new Member("e"), new Member("f"), new Member("g"));
 
   /**
-   * @param ofNewcomer for the data and the state of that member, perhaps on another disk
-   * @param heap of each member; properties {@code pekko-raft.*} of this process are passed on too
+   * @param newcomerDirectory the directory for the newcomer's data and state, possibly on another disk
+   * @param heap the heap size of each member. Members also inherit the {@code pekko-raft.*} system properties.
    */
-  LargeGroup(Path directory, Path ofNewcomer, StateKind kind, String heap) throws IOException {
+  LargeGroup(Path directory, Path newcomerDirectory, StateKind kind, String heap) throws IOException {
     this.directory = Files.createDirectories(directory);
-    this.ofNewcomer = ofNewcomer;
+    this.newcomerDirectory = newcomerDirectory;
     this.kind = kind;
     this.options = new ArrayList<>(List.of("-Xmx" + heap));
     for (String name : System.getProperties().stringPropertyNames()) {
@@ -86,7 +86,7 @@ final class LargeGroup implements AutoCloseable {
             report -> {});
   }
 
-  /** Starts the founders, and gives them so many blocks or keys. */
+  /** Starts the founders, and adds the given number of blocks or keys. */
   void found(int size) throws Exception {
     for (Member founder : founders) {
       founder.start();
@@ -129,7 +129,7 @@ final class LargeGroup implements AutoCloseable {
     }
   }
 
-  /** Only while nothing is written. */
+  /** Waits until all members have applied the whole log. Writes must be turned off. */
   void awaitAllApplied() throws Exception {
     for (Member member : running()) {
       await(
@@ -138,7 +138,7 @@ final class LargeGroup implements AutoCloseable {
     }
   }
 
-  /** Writes until the next snapshots cut the log. Blocks make a large state of next to no log. */
+  /** Writes enough for the next snapshots to compact the log. Blocks alone add very little log. */
   void writeLongLog() throws Exception {
     write(true);
     await("a long log", () -> leader().status().last() >= LONG_LOG);
@@ -164,7 +164,7 @@ final class LargeGroup implements AutoCloseable {
         () -> {
           long last = leader().status().last();
           Status status = member.status();
-          return status.votes() && status.applied() >= last - UNDER_WAY;
+          return status.votes() && status.applied() >= last - MAX_LAG;
         });
   }
 
@@ -175,7 +175,7 @@ final class LargeGroup implements AutoCloseable {
 
   void await(String wanted, Callable<Boolean> condition) {
     Waiting.until(
-        Waiting.await(wanted).atMost(PATIENCE).pollInterval(AGAIN),
+        Waiting.await(wanted).atMost(PATIENCE).pollInterval(POLL_INTERVAL),
         condition,
         () -> "The logs are in " + directory);
   }
@@ -187,7 +187,7 @@ final class LargeGroup implements AutoCloseable {
     flushes.close();
   }
 
-  /** A {@link LargeStateMember}, as the test sees it. */
+  /** Controls a {@link LargeStateMember} process. */
   final class Member {
     private final String id;
     private final int port = FreePorts.take();
@@ -203,7 +203,7 @@ final class LargeGroup implements AutoCloseable {
     void start() throws IOException {
       process =
           ChildProcess.start(
-              equals(newcomer) ? YIELDING : List.of(),
+              equals(newcomer) ? LOW_PRIORITY : List.of(),
               options,
               LargeStateMember.class,
               List.of(kind.name(), disk().resolve(id + ".state").toString(), settings()),
@@ -212,7 +212,7 @@ final class LargeGroup implements AutoCloseable {
     }
 
     private Path disk() {
-      return founders.contains(this) ? directory : ofNewcomer;
+      return founders.contains(this) ? directory : newcomerDirectory;
     }
 
     private String settings() {
@@ -233,7 +233,7 @@ final class LargeGroup implements AutoCloseable {
           .formatted(port, delayedPort, transportPort, id, disk().resolve(id), joins, members);
     }
 
-    /** As {@code kill -9}. */
+    /** Acts like {@code kill -9}. */
     void kill() {
       requireNonNull(process).end();
       process = null;
@@ -264,7 +264,7 @@ final class LargeGroup implements AutoCloseable {
           });
     }
 
-    /** Kills it, and has the group go on without it. */
+    /** Kills this member and removes it from the group. */
     void remove() throws Exception {
       kill();
       await(id + " is removed", () -> Boolean.parseBoolean(leader().ask("remove " + id).text(0)));
@@ -274,12 +274,12 @@ final class LargeGroup implements AutoCloseable {
       ask("snapshot");
     }
 
-    /** In use after a collection. */
+    /** Returns the heap in use after a garbage collection. */
     long heapBytes() throws InterruptedException {
       return ask("heap").number(0);
     }
 
-    /** How much it has stored of a snapshot that is not whole yet. */
+    /** Returns the size of the partly received snapshot. */
     long receivedBytes() throws IOException {
       try (Stream<Path> files = Files.walk(disk().resolve(id))) {
         return files
@@ -291,7 +291,7 @@ final class LargeGroup implements AutoCloseable {
       }
     }
 
-    /** How many different snapshots it has begun to fetch from the members that still run. */
+    /** Counts the distinct snapshots that this member began to fetch from members that still run. */
     long fetches() throws IOException {
       return Files.readAllLines(log()).stream()
           .filter(line -> line.contains("fetches the snapshot up to "))

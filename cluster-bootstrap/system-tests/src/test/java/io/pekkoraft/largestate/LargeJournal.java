@@ -34,7 +34,7 @@ final class LargeJournal {
     member.ask("fill " + id + " " + (id + 1));
   }
 
-  /** Waits until the newcomer has caught up and votes, and returns the most disk that it used. */
+  /** Waits until the newcomer has caught up and votes, and returns its peak disk usage in bytes. */
   static long join(LargeJournalProcess newcomer, LargeJournalProcess first) throws Exception {
     long index = first.appliedIndex();
     AtomicLong peak = new AtomicLong();

@@ -14,7 +14,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The main class behind a {@link LargeJournalProcess}. It ends with its input. */
+/** The main class of a {@link LargeJournalProcess}. It exits when standard input is closed. */
 final class LargeJournalMember {
   private final RaftJournal journal;
   private final JournalLoad load;

@@ -13,14 +13,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
- * new one catches up, and the leader is killed meanwhile. {@code LargeStateBenchmark} measures how
- * long the writes take.
+ * Tests members whose state on disk exceeds their 256 MiB of heap, under 5 MB/s of writes. The leader is killed while a new member catches up. {@code LargeStateBenchmark} measures the write latency.
  *
  * <p>It runs only with {@code -Draft.state.mib=N}, 256 or more, and needs 25 times that on disk.
  */
 @Tag("extended")
-@Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
+@Timeout(value = 1, unit = TimeUnit.HOURS) // The duration depends on raft.state.mib.
 @EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
 @Tag("journal")
 class LargeStateIT {
@@ -32,17 +30,17 @@ class LargeStateIT {
   Path directory;
 
   @Test
-  void a_newcomer_catches_up_with_a_state_of_which_all_write_snapshots() throws Exception {
+  void a_newcomer_catches_up_with_a_state_in_snapshot_files() throws Exception {
     catchUp(StateKind.CAPTURED);
   }
 
   @Test
-  void a_newcomer_catches_up_with_a_state_in_a_store_of_its_own() throws Exception {
+  void a_newcomer_catches_up_with_a_state_in_a_durable_store() throws Exception {
     catchUp(StateKind.DURABLE);
   }
 
   @Test
-  void the_leader_writes_a_snapshot_beside_commands() throws Exception {
+  void the_leader_applies_commands_while_it_writes_a_snapshot() throws Exception {
     try (LargeGroup group = new LargeGroup(directory, directory, StateKind.CAPTURED, "256m")) {
       fill(group);
       Member leader = group.leader();
@@ -53,7 +51,7 @@ class LargeStateIT {
     }
   }
 
-  /** Leaves the group with a cut log, with no snapshot due, and with the writes running. */
+  /** Fills the group. Afterwards the log is compacted, no snapshot is due, and writes are running. */
   private void fill(LargeGroup group) throws Exception {
     group.found(MIB);
     expected.addBlocks(MIB);
@@ -70,7 +68,7 @@ class LargeStateIT {
       Member newcomer = group.newcomer;
       long began = System.nanoTime();
       newcomer.start();
-      group.write(true); // answered when its JVM has started
+      group.write(true); // Returns once the newcomer's JVM has started.
       group.killLeaderDuringFetch(MIB);
       assertThat(newcomer.status().applied()).as("when the leader was killed").isZero();
       group.awaitVotes(newcomer);

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A member as a process, which answers the lines of {@link LargeGroup}. Ends with its input. */
+/** A member process that executes commands from {@link LargeGroup} until standard input is closed. */
 final class LargeStateMember {
   private static final int AT_ONCE = 2048;
 
@@ -112,7 +112,7 @@ final class LargeStateMember {
     return List.of();
   }
 
-  /** Answers whether it was gone already. */
+  /** Tries to remove a member, and returns whether it had already been removed. */
   private List<?> remove(NodeId member) {
     Configuration members = group.status().toCompletableFuture().join().configuration();
     if (members.member(member) == null) {
@@ -126,7 +126,7 @@ final class LargeStateMember {
     return List.of(false);
   }
 
-  /** Only while nothing is applied. */
+  /** Returns the state's length and checksum. No command may be applied during the call. */
   private List<?> content() throws IOException {
     CRC32C sum = new CRC32C();
     long[] length = {0};

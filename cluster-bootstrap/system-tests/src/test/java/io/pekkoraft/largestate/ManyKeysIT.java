@@ -11,10 +11,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A snapshot, a new member and a restart with {@code -Draft.state.keys=1000000}, and with a tenth
- * of them. {@code ManyKeysBenchmark} measures how long they take.
- */
+/** Tests a snapshot, a join and a restart with the number of keys in {@code -Draft.state.keys=1000000}, and with a tenth of that number. {@code ManyKeysBenchmark} times the same steps. */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")
 @Tag("journal")

@@ -6,15 +6,15 @@ import io.pekkoraft.server.kv.KeyValueStore;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The state machines that are made large. */
+/** The state machines of the large-state tests. */
 enum StateKind {
-  /** A file, of which members write snapshots. */
+  /** A file that members copy into snapshots. */
   CAPTURED,
 
-  /** A file that is durable by itself: snapshots are written for other members alone. */
+  /** A durable file. Snapshots are written only for transfer to other members. */
   DURABLE,
 
-  /** The runnable node's keys, in the heap, with values of 100 bytes. */
+  /** The server's in-memory key-value store, with values of 100 bytes. */
   KEYS;
 
   StateMachine open(Path file) throws IOException {

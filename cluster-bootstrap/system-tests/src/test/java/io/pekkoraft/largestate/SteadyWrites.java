@@ -7,10 +7,7 @@ import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Arrays;
 
-/**
- * Writes 5 MB a second while its member leads, however slow the answers are. Reports {@code written
- * AT NANOS} or {@code failed AT NANOS OUTCOME}, counted from when the write was due.
- */
+/** Writes 5 MB/s while its member leads, without waiting for replies. Reports {@code written AT NANOS} or {@code failed AT NANOS OUTCOME}, measured from the time at which the write was due. */
 final class SteadyWrites {
   static final int BYTES = 10_000;
   private static final long EVERY_NANOS = 2_000_000;
@@ -32,7 +29,6 @@ final class SteadyWrites {
     this.on = on;
   }
 
-  /** Until the process ends. */
   private void run() {
     for (long due = System.nanoTime(); ; due += EVERY_NANOS) {
       Waiting.letPassUntil(due);

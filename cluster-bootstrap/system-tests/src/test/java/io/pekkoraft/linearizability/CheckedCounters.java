@@ -11,11 +11,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/**
- * The histories of counters, to which clients add one at a time: an addition that took effect
- * twice, or never, shows in all sums behind it. Each counter is read for the last time, and judged,
- * when it is not handed out any more. Safe to use from any thread.
- */
+/** Records counter operations and checks their linearizability. A duplicated or lost increment shows in all later values. When a counter is retired, it is read once more and its history is checked. Thread-safe. */
 final class CheckedCounters {
   private static final int OPERATIONS_OF_A_COUNTER = 300;
   private static final int OPEN_OF_A_COUNTER = 8;
@@ -27,19 +23,19 @@ final class CheckedCounters {
   private long unanswered;
 
   /**
-   * @param adds one; otherwise it reads
+   * @param adds true for an increment, false for a read
    */
   record Ask(String counter, boolean adds) {}
 
-  /** Asks, until the answer is known: the sum. */
+  /** Sends a request, retrying until the outcome is known. */
   interface Client {
-    /** Empty if it was given up. */
+    /** Returns the counter's value, or empty if the client gave up. */
     OptionalLong ask(Ask ask) throws InterruptedException;
   }
 
   private static final class Counter {
     final History<Ask, Long> history = new History<>();
-    int underWay;
+    int pending;
   }
 
   private static final class Sums implements Specification<Long, Ask, Long> {
@@ -56,15 +52,15 @@ final class CheckedCounters {
   }
 
   /**
-   * @param clients that have one operation at a time: about three of them share a counter
-   * @param violated told what is wrong
+   * @param clients the number of sequential clients; about three share each counter
+   * @param violated receives a description of each violation
    */
   CheckedCounters(int clients, Consumer<String> violated) {
     this.names = new RotatingKeys("n", 1 + clients / 3, OPERATIONS_OF_A_COUNTER, OPEN_OF_A_COUNTER);
     this.violated = violated;
   }
 
-  /** One operation of a client. */
+  /** Runs and records one random operation. */
   void operate(String name, Client client, SplittableRandom random) throws InterruptedException {
     Ask ask;
     Counter counter;
@@ -72,12 +68,12 @@ final class CheckedCounters {
     synchronized (this) {
       ask = new Ask(names.take(random.nextInt(1 << 20)), random.nextInt(4) > 0);
       counter = counters.computeIfAbsent(ask.counter(), any -> new Counter());
-      counter.underWay++;
+      counter.pending++;
       done = takeDone(names.present());
     }
     boolean known = ask(name, client, ask, counter);
     synchronized (this) {
-      counter.underWay--;
+      counter.pending--;
       additions += known && ask.adds() ? 1 : 0;
       unanswered += known ? 0 : 1;
       if (known) {
@@ -95,7 +91,7 @@ final class CheckedCounters {
     return sum.isPresent();
   }
 
-  /** Judges those that are left, when all clients have ended. */
+  /** Checks the remaining counters. Call after all clients have stopped. */
   void judgeAll(Client client) throws InterruptedException {
     Map<String, Counter> done;
     synchronized (this) {
@@ -106,7 +102,7 @@ final class CheckedCounters {
 
   private Map<String, Counter> takeDone(List<String> inUse) {
     Map<String, Counter> done = new HashMap<>(counters);
-    done.entrySet().removeIf(one -> inUse.contains(one.getKey()) || one.getValue().underWay > 0);
+    done.entrySet().removeIf(one -> inUse.contains(one.getKey()) || one.getValue().pending > 0);
     counters.keySet().removeAll(done.keySet());
     return done;
   }
@@ -124,12 +120,12 @@ final class CheckedCounters {
     }
   }
 
-  /** That were answered. */
+  /** Returns the number of acknowledged increments. */
   synchronized long additions() {
     return additions;
   }
 
-  /** Operations that were given up: they may have been done, once. */
+  /** Returns the number of abandoned operations. Each may have taken effect at most once. */
   synchronized long unanswered() {
     return unanswered;
   }

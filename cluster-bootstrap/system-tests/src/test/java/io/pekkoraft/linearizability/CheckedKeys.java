@@ -16,16 +16,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The histories of all keys. A key that is not handed out any more is checked when its last
- * operation has ended, and forgotten: a load may go on for hours. Safe to use from any thread.
- */
+/** Records key-value operations and checks their linearizability. A retired key's history is checked and discarded when its last operation ends, so that a test can run for hours. Thread-safe. */
 final class CheckedKeys {
   private static final int OPERATIONS_OF_A_KEY = 300;
   private static final int OPEN_OF_A_KEY = 8;
 
   private final RotatingKeys keys;
-  private final Map<String, OneKey> open = new HashMap<>();
+  private final Map<String, KeyHistory> open = new HashMap<>();
   private final List<String> violations = new ArrayList<>();
   private long operations;
   private long acknowledged;
@@ -35,21 +32,20 @@ final class CheckedKeys {
   private long acknowledgedNanos = System.nanoTime();
   private long longestPauseNanos;
 
-  /** All that is known of one key. */
-  private static final class OneKey {
+  private static final class KeyHistory {
     final History<KeyValueRequest, KeyValueReply> history = new History<>();
 
-    /** What is certain to be its value, by the index of the command that wrote it. */
+    /** The acknowledged writes, by log index. */
     final TreeMap<Long, Written> writes = new TreeMap<>();
 
     final List<KeyValueHttp.Local> reads = new ArrayList<>();
-    int underWay;
+    int pending;
   }
 
   private record Written(@Nullable String value) {}
 
   /**
-   * @param clients that have one operation at a time: about three of them share a key
+   * @param clients the number of sequential clients; about three share each key
    */
   CheckedKeys(int clients) {
     this.keys = new RotatingKeys("k", 1 + clients / 3, OPERATIONS_OF_A_KEY, OPEN_OF_A_KEY);
@@ -58,10 +54,10 @@ final class CheckedKeys {
   /** An operation of one client. */
   final class Started {
     final KeyValueRequest request;
-    private final OneKey key;
+    private final KeyHistory key;
     private final History.Call<KeyValueRequest, KeyValueReply> call;
 
-    private Started(String client, KeyValueRequest request, OneKey key) {
+    private Started(String client, KeyValueRequest request, KeyHistory key) {
       this.request = request;
       this.key = key;
       this.call = key.history.invoke(client, request);
@@ -88,11 +84,11 @@ final class CheckedKeys {
           keys.ended(request.key());
         }
         operations++;
-        key.underWay--;
+        key.pending--;
       }
     }
 
-    /** What a node showed of this key meanwhile. */
+    /** Records the result of a local read of this operation's key. */
     void shown(KeyValueHttp.Local local) {
       synchronized (CheckedKeys.this) {
         key.reads.add(local);
@@ -102,15 +98,15 @@ final class CheckedKeys {
   }
 
   /**
-   * @param request makes one for the key
+   * @param request creates the request for the chosen key
    */
   Started start(String client, int random, Function<String, KeyValueRequest> request) {
     Started started;
-    List<OneKey> done;
+    List<KeyHistory> done;
     synchronized (this) {
       String key = keys.take(random);
-      OneKey one = open.computeIfAbsent(key, any -> new OneKey());
-      one.underWay++;
+      KeyHistory one = open.computeIfAbsent(key, any -> new KeyHistory());
+      one.pending++;
       started = new Started(client, request.apply(key), one);
       done = takeDone(keys.present());
     }
@@ -118,21 +114,21 @@ final class CheckedKeys {
     return started;
   }
 
-  /** Checks those that are left, when all clients have ended. */
+  /** Checks the remaining keys. Call after all clients have stopped. */
   void checkAll() {
-    List<OneKey> done;
+    List<KeyHistory> done;
     synchronized (this) {
       done = takeDone(List.of());
     }
     done.forEach(this::check);
   }
 
-  private List<OneKey> takeDone(List<String> inUse) {
-    List<OneKey> done = new ArrayList<>();
-    Iterator<Map.Entry<String, OneKey>> entries = open.entrySet().iterator();
+  private List<KeyHistory> takeDone(List<String> inUse) {
+    List<KeyHistory> done = new ArrayList<>();
+    Iterator<Map.Entry<String, KeyHistory>> entries = open.entrySet().iterator();
     while (entries.hasNext()) {
-      Map.Entry<String, OneKey> entry = entries.next();
-      if (!inUse.contains(entry.getKey()) && entry.getValue().underWay == 0) {
+      Map.Entry<String, KeyHistory> entry = entries.next();
+      if (!inUse.contains(entry.getKey()) && entry.getValue().pending == 0) {
         done.add(entry.getValue());
         entries.remove();
       }
@@ -140,7 +136,7 @@ final class CheckedKeys {
     return done;
   }
 
-  private void check(OneKey key) {
+  private void check(KeyHistory key) {
     Verdict verdict = new LinearizabilityChecker<>(new KeyValueSpecification()).check(key.history);
     synchronized (this) {
       if (verdict instanceof Verdict.NotLinearizable not) {
@@ -153,11 +149,11 @@ final class CheckedKeys {
     }
   }
 
-  /** A local read is at least as new as the index that comes with it. */
-  private void checkLocal(OneKey key, KeyValueHttp.Local read) {
+  /** A local read must reflect all writes up to the applied index that it reports. */
+  private void checkLocal(KeyHistory key, KeyValueHttp.Local read) {
     Map.Entry<Long, Written> newest = key.writes.floorEntry(read.appliedIndex());
     if (newest == null || read.value() == null) {
-      return; // Perhaps a deletion of unknown outcome: no index to compare.
+      return; // A deletion with an unknown outcome has no index to compare with.
     }
     for (Map.Entry<Long, Written> write : key.writes.headMap(newest.getKey()).entrySet()) {
       if (read.value().equals(write.getValue().value())) {
@@ -172,7 +168,6 @@ final class CheckedKeys {
     }
   }
 
-  /** For people; empty if all is well. */
   synchronized List<String> violations() {
     return List.copyOf(violations);
   }
@@ -185,7 +180,6 @@ final class CheckedKeys {
     return operations;
   }
 
-  /** Operations that were done for certain. */
   synchronized long acknowledged() {
     return acknowledged;
   }
@@ -196,7 +190,7 @@ final class CheckedKeys {
     acknowledgedNanos = now;
   }
 
-  /** The longest time without an acknowledged operation since this was asked last. */
+  /** Returns the longest time without an acknowledged operation since the previous call. */
   synchronized long longestPauseNanos() {
     notePause();
     long longest = longestPauseNanos;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
-/** A {@link ClientsProcess}, and what it answers. Used by one thread. */
+/** Starts and controls a {@link ClientsProcess}. Not thread-safe. */
 public final class Clients implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration LONG_PATIENCE = Duration.ofMinutes(5);
@@ -27,14 +27,14 @@ public final class Clients implements AutoCloseable {
   private final ChildProcess process;
 
   /**
-   * @param directory for what they say
+   * @param directory the directory for the process's output
    */
   Clients(MemberProcesses members, long seed, int count, Path directory) throws IOException {
     this(members, seed, count, 0, directory);
   }
 
   /**
-   * @param countOfSessions further ones, whose requests take effect once
+   * @param countOfSessions the number of additional clients with exactly-once requests
    */
   public Clients(MemberProcesses members, long seed, int count, int countOfSessions, Path directory)
       throws IOException {
@@ -56,12 +56,12 @@ public final class Clients implements AutoCloseable {
             report -> board.change(() -> reports.add(report)));
   }
 
-  /** Asks the process, as it says there. */
+  /** Sends a command of {@link ClientsProcess}, and returns the reply of the expected kind. */
   public Report ask(String question, String kind) {
     return ask(question, kind, PATIENCE);
   }
 
-  /** Ends the load, and has all that was seen judged. */
+  /** Stops the load, and returns the result of checking all histories. */
   public Report verdict() {
     return ask("stop", "verdict", LONG_PATIENCE);
   }
@@ -94,17 +94,17 @@ public final class Clients implements AutoCloseable {
     return ask("acknowledged", "acknowledged").number(0);
   }
 
-  /** Waits until so many nodes have a leader, and have caught up. */
+  /** Waits until the given number of nodes know a leader and have caught up. */
   public void awaitReady(int nodes) {
     await(nodes + " ready nodes", () -> ask("ready", "ready").number(0) >= nodes);
   }
 
-  /** Of clients that use sessions. */
+  /** Returns the number of acknowledged increments by session clients. */
   long additions() {
     return ask("additions", "additions").number(0);
   }
 
-  /** Waits until so many operations were done in all. */
+  /** Waits until the total of acknowledged operations reaches the given number. */
   public void awaitProgress(long operations) {
     await(operations + " operations", () -> acknowledged() >= operations);
   }
@@ -116,7 +116,7 @@ public final class Clients implements AutoCloseable {
         this::said);
   }
 
-  /** The last lines of the clients, for people. */
+  /** Returns the end of the process's output, for failure messages. */
   public String said() {
     return tail(directory.resolve("clients.log"));
   }

@@ -26,39 +26,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of the nodes in a process of their own, which can be where the nodes' network is. They
- * ask, through any node, until they are told to stop; then all that they saw is judged.
- *
- * <p>Hears on standard input: {@code leader}, answered by a report {@code leader ID}, or {@code
- * leader -}; {@code acknowledged}, by how many operations were done; {@code additions}, by how many
- * of those that must take effect once were answered; {@code restarts N}, when node number N was
- * killed and does not run again yet, answered by {@code noted}; {@code use N...}, from now on to
- * ask these nodes alone, answered by {@code noted}; {@code pause}, answered by {@code pause NANOS},
- * the longest time without an answer since this was asked last; {@code ready}, answered by {@code
- * ready N}, how many nodes have caught up; {@code worst}, answered by {@code worst NANOS N}, the
- * longest that any request since all were ready took until it was answered, however often it was
- * sent, and how many violations are known; {@code stop}, answered by {@code verdict}. Ends when its
- * input does.
- */
+* Runs clients in a separate process, which can be placed in the nodes' network. The clients send requests to random nodes, and their histories are checked. The process answers these commands until standard input is closed:
+*
+* <ul>
+* <li>{@code leader}: reports the leader's id, or {@code -}.
+* <li>{@code acknowledged}: counts the acknowledged operations.
+* <li>{@code additions}: counts the acknowledged exactly-once increments.
+* <li>{@code restarts N}: records that node N was killed. Send it before the restart.
+* <li>{@code use N...}: restricts the clients to these nodes.
+* <li>{@code pause}: reports the longest gap between replies, in ns, since the last such command.
+* <li>{@code ready}: counts the nodes that have caught up.
+* <li>{@code worst}: reports the highest latency since all nodes were ready, in ns and including retries, and the number of violations.
+* <li>{@code stop}: stops the clients and reports the verdict.
+* </ul>
+*/
 final class ClientsProcess {
-  /** Longer than a node takes for an answer, be it that nobody knows. */
+  /** Longer than a node takes to reply, even if the reply is "outcome unknown". */
   static final Duration TIMEOUT = Duration.ofMillis(2_500);
 
   private static final Duration CONVERGENCE = Duration.ofMinutes(3);
   private static final int MAX_ATTEMPTS = 20;
 
-  /** Between two operations; else the clients would take the processor from the members. */
+  /** The longest pause between two operations. Pauses leave CPU time for the members. */
   static final int MOST_IDLE_MILLIS = 10;
 
   private final List<String> addresses;
   private final CheckedKeys keys;
 
-  /** How often each node was killed: what it shows of itself may go back then. */
+  /** The number of restarts of each node. Its local reads may go back in time after a restart. */
   private final AtomicLongArray runs;
 
   private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 
-  /** Since when all nodes have been there; null before. */
+  /** The time at which all nodes were first ready, or null until then. */
   private volatile @Nullable Long readyNanos;
 
   private final List<Thread> clients = new ArrayList<>();
@@ -76,8 +76,7 @@ final class ClientsProcess {
   }
 
   /**
-   * @param arguments a seed, how many clients, how many that use sessions, where members reach
-   *     these, the addresses of all nodes, as {@code host:port}, and those of their actor systems
+   * @param arguments the seed, the number of plain clients, the number of session clients, this process's host, each node's HTTP {@code host:port}, and each node's actor system address
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     List<String> words = List.of(arguments);
@@ -174,9 +173,8 @@ final class ClientsProcess {
     return "-";
   }
 
-  // --- one client
 
-  /** Has one operation at a time. */
+  /** A client that runs one operation at a time. */
   private final class OneClient implements Runnable {
     private final String name;
     private final SplittableRandom random;
@@ -185,7 +183,7 @@ final class ClientsProcess {
     private int node;
     private long values;
 
-    /** Requests of unknown outcome since the last answer: the next ones are sent in their place. */
+    /** The number of consecutive unanswered requests. Latency is measured from the first of them. */
     private int unanswered;
 
     private long begunNanos;
@@ -212,7 +210,7 @@ final class ClientsProcess {
       CheckedKeys.Started started = keys.start(name, random.nextInt(1 << 20), this::request);
       if (unanswered == 0) {
         if (random.nextInt(16) == 0) {
-          lookAt(any(random), started);
+          checkLocalRead(any(random), started);
         }
         begunNanos = System.nanoTime();
       }
@@ -228,7 +226,7 @@ final class ClientsProcess {
       started.ended(answer);
     }
 
-    /** Stays with a node that answers. */
+    /** Sends a request. Switches to the next node after a failure, and occasionally at random. */
     private KeyValueHttp.Answer ask(CheckedKeys.Started started) throws InterruptedException {
       KeyValueHttp.Answer answer = KeyValueHttp.ask(addresses.get(node), started.request, TIMEOUT);
       if (answer.reply() == null || random.nextInt(64) == 0) {
@@ -246,7 +244,7 @@ final class ClientsProcess {
       };
     }
 
-    private void lookAt(int at, CheckedKeys.Started started) throws InterruptedException {
+    private void checkLocalRead(int at, CheckedKeys.Started started) throws InterruptedException {
       long run = runs.get(at);
       KeyValueHttp.Local local =
           KeyValueHttp.readLocal(addresses.get(at), started.request.key(), TIMEOUT);
@@ -268,7 +266,6 @@ final class ClientsProcess {
     }
   }
 
-  // --- the end
 
   private void judge() throws InterruptedException {
     stopped = true;
@@ -303,7 +300,7 @@ final class ClientsProcess {
         .orElse(0);
   }
 
-  /** All nodes show the same, of the same index. */
+  /** Waits until all nodes have the same applied index and state. Returns false on timeout. */
   private boolean converges() {
     return Waiting.within(
         Waiting.await("all nodes agree").atMost(CONVERGENCE).pollInterval(Duration.ofMillis(200)),

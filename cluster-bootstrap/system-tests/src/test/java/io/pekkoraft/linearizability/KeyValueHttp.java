@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a node for keys and values, and says what is known then. */
+/** An HTTP client of the server that distinguishes success, failure and unknown outcomes. */
 final class KeyValueHttp {
   private static final String RAFT_INDEX = "Raft-Index";
   private static final String APPLIED_INDEX = "Raft-Applied-Index";
@@ -31,9 +31,9 @@ final class KeyValueHttp {
   private KeyValueHttp() {}
 
   /**
-   * @param reply null if it was not done, or nobody knows
-   * @param certain whether that is certain
-   * @param index of the log, if it was done; else 0
+   * @param reply null if the request failed or its outcome is unknown
+   * @param certain whether the outcome is known
+   * @param index the log index on success, otherwise 0
    */
   record Answer(@Nullable KeyValueReply reply, boolean certain, long index) {
     private static final Answer UNKNOWN = new Answer(null, false, 0);
@@ -41,13 +41,13 @@ final class KeyValueHttp {
   }
 
   /**
-   * @param value that the node alone has applied, null if there is none
-   * @param appliedIndex it is at least as new as this
+   * @param value the value in the node's local state, or null if the key is absent
+   * @param appliedIndex the value reflects at least the entries up to this index
    */
   record Local(@Nullable String value, long appliedIndex) {}
 
   /**
-   * Asks through the log; every answer comes within the time.
+   * Sends a linearizable request, and returns within the timeout.
    *
    * @param address where the node serves HTTP, as {@code host:port}
    */
@@ -85,8 +85,8 @@ final class KeyValueHttp {
   /**
    * Adds one to a counter, or reads it.
    *
-   * @param once says which of such requests are the same
-   * @return empty if there was no answer, or one that says that it may be asked again
+   * @param once the idempotency key
+   * @return the counter's value, or empty after a timeout or a retryable error
    */
   static OptionalLong count(String address, CheckedCounters.Ask ask, String once, Duration timeout)
       throws InterruptedException {
@@ -111,7 +111,7 @@ final class KeyValueHttp {
     }
   }
 
-  /** Reads what the node alone has applied; null if it does not answer. */
+  /** Reads from the node's local state. Returns null if the node does not answer. */
   static @Nullable Local readLocal(String address, String key, Duration timeout)
       throws InterruptedException {
     try {

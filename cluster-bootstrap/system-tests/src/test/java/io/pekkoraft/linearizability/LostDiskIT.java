@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * As {@link MembersIT}: a member that comes back without its disk or with a damaged one, and more
- * members than before.
- */
+/** Checks linearizability, like {@link MembersIT}, while a member restarts with a lost, stale or damaged disk, and while the group grows and shrinks. */
 @Tag("extended")
 class LostDiskIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e");
@@ -35,7 +32,7 @@ class LostDiskIT {
         .contains(IDS.get(node) + " votes");
   }
 
-  private static void awaitFoundOut(MemberProcesses members, int node) {
+  private static void awaitDataLossDetected(MemberProcesses members, int node) {
     await(
         "the member is found out",
         members.log(node),
@@ -49,7 +46,7 @@ class LostDiskIT {
         () -> Clients.tail(log));
   }
 
-  /** It lacks what it has acknowledged since, and must not count as if it had it. */
+  /** The member lacks entries that it has acknowledged, so it must not count towards a majority. */
   @Test
   void under_load_an_old_copy_of_a_disk_is_put_back_and_nothing_is_lost() throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
@@ -65,14 +62,14 @@ class LostDiskIT {
         clients.ask("restarts 1", "noted");
         members.backUpData(1);
         members.start(1);
-        awaitVoter(members, 1); // it is there again, and promises what the copy lacks
+        awaitVoter(members, 1); // The member now acknowledges entries that the copy lacks.
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
 
         members.kill(1);
         clients.ask("restarts 1", "noted");
         members.restoreData(1);
         members.start(1);
-        awaitFoundOut(members, 1);
+        awaitDataLossDetected(members, 1);
         awaitVoter(members, 1);
         members.kill(0);
         clients.ask("restarts 0", "noted");
@@ -85,8 +82,8 @@ class LostDiskIT {
     }
   }
 
-  /** Without a person: until it votes again, and has no more to say about itself. */
-  private static void awaitWhole(MemberProcesses members, int node) {
+  /** Waits, without intervening, until the member votes again and reports no problem. */
+  private static void awaitRecovered(MemberProcesses members, int node) {
     String votes = "(?s).*\\b" + IDS.get(node) + " +(votes|leads) .*";
     await(
         "the member votes again",
@@ -99,7 +96,7 @@ class LostDiskIT {
   }
 
   @Test
-  void under_load_a_bit_of_a_members_log_is_flipped_and_it_is_whole_again_by_itself()
+  void under_load_a_member_recovers_automatically_from_a_flipped_bit_in_its_log()
       throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
         MemberProcesses members = new MemberProcesses(IDS, FOUNDERS, directory, network)) {
@@ -115,8 +112,8 @@ class LostDiskIT {
         members.kill(1);
         clients.ask("restarts 1", "noted");
         members.start(1);
-        awaitFoundOut(members, 1);
-        awaitWhole(members, 1);
+        awaitDataLossDetected(members, 1);
+        awaitRecovered(members, 1);
 
         members.kill(0); // the other two have all that was acknowledged
         clients.ask("restarts 0", "noted");
@@ -129,9 +126,9 @@ class LostDiskIT {
     }
   }
 
-  /** Until then of three members no other may fail; afterwards any. */
+  /** Once the wiped member has recovered, the group of three tolerates another failure. */
   @Test
-  void under_load_a_deleted_disk_is_whole_again_and_three_grow_to_five_and_shrink_back()
+  void under_load_a_wiped_member_recovers_and_the_group_grows_to_five_and_shrinks_back()
       throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
         MemberProcesses members = new MemberProcesses(IDS, FOUNDERS, directory, network)) {

@@ -19,15 +19,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a group as processes, each in its network namespace where there are such. */
+/** Runs a group of server processes, each in its own network namespace if those are available. */
 public final class MemberProcesses implements AutoCloseable {
   private static final int HTTP_PORT = 8080;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** What the ids of members' events begin with. */
+  /** The prefix of the persistence ids in a member's write-ahead log. */
   private static final String EVENT = "pekko-raft|";
 
-  /** A process lives for seconds: what the second compiler makes of it costs more than it saves. */
+  /** JVM options for processes that run only for seconds, where C2 costs more than it saves. */
   public static final List<String> SHORT_LIVED =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
@@ -42,10 +42,10 @@ public final class MemberProcesses implements AutoCloseable {
   private final @Nullable ChildProcess[] processes;
 
   /**
-   * Starts none yet.
+   * Writes the configurations, but starts no process.
    *
-   * @param directory for what they store and say
-   * @param network null to have all on the loopback interface
+   * @param directory the directory for data and output
+   * @param network null to run all nodes on the loopback interface
    */
   public MemberProcesses(List<String> ids, Path directory, @Nullable Namespaces network)
       throws IOException {
@@ -53,7 +53,7 @@ public final class MemberProcesses implements AutoCloseable {
   }
 
   /**
-   * @param founders how many form the group; the others join it when they are started
+   * @param founders the number of nodes that form the group; the others join it when started
    */
   MemberProcesses(List<String> ids, int founders, Path directory, @Nullable Namespaces network)
       throws IOException {
@@ -80,7 +80,7 @@ public final class MemberProcesses implements AutoCloseable {
     text.append("\n  data-dir = \"").append(data(node));
     text.append("\"\n  join = ").append(node >= founders);
     text.append("\n  stop-when-stdin-ends = true\n  http { host = \"").append(httpHost(node));
-    // Shorter than most faults: clients go on, and learn that they do not know.
+    // The timeout is shorter than most faults, so that clients see unknown outcomes.
     text.append("\", request-timeout = 2 s, change-members = true }\n  members = [\n");
     for (int i = 0; i < ids.size(); i++) {
       if (i >= founders && i != node) {
@@ -94,7 +94,7 @@ public final class MemberProcesses implements AutoCloseable {
     return text.append("  ]\n}\n").toString();
   }
 
-  /** Members are changed from the node's own machine alone: there it has to listen, too. */
+  /** Membership changes are accepted only from localhost, so the node must also listen there. */
   private String httpHost(int node) {
     return founders < ids.size() && network != null ? "0.0.0.0" : httpHosts.get(node);
   }
@@ -107,7 +107,7 @@ public final class MemberProcesses implements AutoCloseable {
     return directory.resolve(ids.get(node) + ".conf");
   }
 
-  /** What the node said, from all its runs. */
+  /** Returns the file with the node's output from all its runs. */
   public Path log(int node) {
     return directory.resolve(ids.get(node) + ".log");
   }
@@ -120,7 +120,7 @@ public final class MemberProcesses implements AutoCloseable {
     return ids.get(node);
   }
 
-  /** Where each node serves HTTP. */
+  /** Returns each node's HTTP address. */
   public List<String> addresses() {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < ids.size(); i++) {
@@ -129,7 +129,7 @@ public final class MemberProcesses implements AutoCloseable {
     return addresses;
   }
 
-  /** Where the members' actor systems are, for clients in one of their own. */
+  /** Returns the addresses of the nodes' actor systems, for remote clients. */
   public List<String> processes() {
     List<String> processes = new ArrayList<>();
     for (int i = 0; i < ids.size(); i++) {
@@ -138,12 +138,12 @@ public final class MemberProcesses implements AutoCloseable {
     return processes;
   }
 
-  /** Where the members reach such clients. */
+  /** Returns the host at which the members reach remote clients. */
   public String clientsHost() {
     return network == null ? LOOPBACK : Namespaces.RESOURCE_HOST;
   }
 
-  /** Runs {@code bin/raft} on the machine of a node, and returns what it said. */
+  /** Runs {@code bin/raft} in a node's network namespace, and returns the output. */
   String raft(int node, Duration patience, String... words)
       throws IOException, InterruptedException {
     Path said = Files.createTempFile(directory, "raft", ".log");
@@ -158,7 +158,7 @@ public final class MemberProcesses implements AutoCloseable {
     return Files.readString(said);
   }
 
-  /** What to start a process by that is to reach all nodes. */
+  /** Returns a command prefix that runs a program with network access to all nodes. */
   public List<String> aroundClients() {
     return network == null ? List.of() : network.aroundResource();
   }
@@ -174,7 +174,7 @@ public final class MemberProcesses implements AutoCloseable {
   }
 
   /**
-   * @param further options of Java's, as for {@link ChildProcess}
+   * @param further additional JVM options
    */
   public void start(int node, List<String> further) throws IOException {
     List<String> options = new ArrayList<>(SHORT_LIVED);
@@ -201,18 +201,18 @@ public final class MemberProcesses implements AutoCloseable {
     return Objects.requireNonNull(processes[node]);
   }
 
-  /** Tells it to end, and returns when it has. */
+  /** Stops a node gracefully, and waits for it to exit. */
   public void stop(int node) throws InterruptedException {
     process(node).terminate();
     process(node).awaitEnd(Duration.ofMinutes(1));
   }
 
-  /** As {@code kill -9}; returns when it is gone. */
+  /** Kills a node like {@code kill -9}, and waits for it to exit. */
   public void kill(int node) {
     process(node).end();
   }
 
-  /** Of a node that does not run. */
+  /** Deletes the data directory of a stopped node. */
   void deleteData(int node) throws IOException {
     try (Stream<Path> files = Files.walk(data(node))) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -221,10 +221,7 @@ public final class MemberProcesses implements AutoCloseable {
     }
   }
 
-  /**
-   * Flips a bit of the newest event in a node's log, which may go on meanwhile: nobody reads it
-   * before the next start.
-   */
+  /** Flips a bit in the newest record of a node's log. The node may be running, since it does not read that record before its next start. */
   void damageLog(int node) throws IOException {
     Path segment = newestSegment(data(node).resolve("journal"));
     String text = Files.readString(segment, StandardCharsets.ISO_8859_1);
@@ -247,7 +244,7 @@ public final class MemberProcesses implements AutoCloseable {
     throw new IOException("no event in " + journal);
   }
 
-  /** As {@code cp -a}, of a node that does not run. */
+  /** Copies the data directory of a stopped node, like {@code cp -a}. */
   void backUpData(int node) throws IOException {
     Path data = data(node);
     try (Stream<Path> files = Files.walk(data)) {
@@ -258,7 +255,7 @@ public final class MemberProcesses implements AutoCloseable {
     }
   }
 
-  /** The backup takes the place of what a node has, which does not run. */
+  /** Replaces the data directory of a stopped node with its copy. */
   void restoreData(int node) throws IOException {
     deleteData(node);
     Files.move(backup(node), data(node));

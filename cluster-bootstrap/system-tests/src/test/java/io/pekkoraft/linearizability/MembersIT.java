@@ -17,11 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Members as processes of their own, each in its network namespace, which loses one packet in
- * twenty, and clients that keep asking: while all members are replaced, is what they were told
- * linearizable, and how long did they wait?
- */
+/** Replaces every member under client load and 5% packet loss. Checks that the clients' history is linearizable and that pauses are short. Each member is a process in its own network namespace. */
 @Tag("extended")
 class MembersIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e", "f");
@@ -36,7 +32,7 @@ class MembersIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  /** Empty if packets are lost; else why not. */
+  /** Enables packet loss. Returns an empty string on success, and otherwise the reason. */
   private static String lose(@Nullable Namespaces network) {
     if (network == null) {
       return "not covered: no network namespaces here";

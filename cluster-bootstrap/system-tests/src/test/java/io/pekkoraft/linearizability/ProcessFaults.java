@@ -15,21 +15,20 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Kills, stops and cuts off members of a group at random, often the one that leads. */
+/** Kills, pauses and partitions random members of a group, with a bias towards the leader. */
 public final class ProcessFaults {
-  /** What is done. */
   public enum Kind {
-    /** Told to end, and started again at once. */
+    /** A graceful stop, followed by an immediate start. */
     RESTART,
     /** {@code kill -9}; started again after a while. */
     KILL,
     /** SIGSTOP, and SIGCONT after a while. */
     PAUSE,
-    /** One member does not hear another one. */
+    /** One link drops all packets in one direction. */
     ONE_WAY_CUT,
-    /** One member hears none of the others. */
+    /** One member receives nothing from the others. */
     DEAF,
-    /** None of the others hears one member. */
+    /** The others receive nothing from one member. */
     MUTE,
     /** {@code kill -9} for all at once. */
     KILL_ALL
@@ -48,14 +47,14 @@ public final class ProcessFaults {
   /** Starts members again. */
   public interface Starter {
     /**
-     * @param node its number; it does not run
+     * @param node the index of a stopped node
      */
     void start(int node) throws IOException;
   }
 
   /**
-   * @param kinds that may happen; without a network, those that need none
-   * @param leader asked for the id of who leads
+   * @param kinds the permitted faults; network faults are skipped if the network is null
+   * @param leader supplies the id of the current leader
    */
   public ProcessFaults(
       MemberProcesses members,
@@ -73,7 +72,7 @@ public final class ProcessFaults {
         kinds.stream().filter(kind -> network != null || !NEED_NETWORK.contains(kind)).toList();
   }
 
-  /** How often each was done. */
+  /** Returns the number of injected faults of each kind. */
   public Map<Kind, Long> counts() {
     return counts;
   }
@@ -82,15 +81,15 @@ public final class ProcessFaults {
     return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** What can be done here. */
+  /** Returns the kinds of fault that this environment supports. */
   List<Kind> possible() {
     return possible;
   }
 
   /**
-   * Each kind in turn at first, so that a short run has them all; returns when it is undone.
+   * Injects one fault, and returns after undoing it. The first rounds use each kind in turn, so that a short run covers all kinds.
    *
-   * @return what was done, for people
+   * @return a description of the fault
    */
   public String strike(int round) throws IOException, InterruptedException {
     Kind kind = possible.get(round < possible.size() ? round : random.nextInt(possible.size()));

@@ -21,14 +21,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members as processes of their own, killed, stopped and cut off, and clients that keep asking: is
- * what they were told linearizable, and do the members agree in the end? {@code
- * -Draft.processes.seconds=N} for so long, {@code -Draft.processes.members=3,5} for groups of those
- * sizes one after the other, {@code -Draft.processes.seed=S} for other faults, {@code
- * -Draft.processes.progress=N} for N operations between most faults, {@code
- * -Draft.processes.additions=N} until so many requests that must take effect once were answered.
- * Networks are cut where this process may make network namespaces, as root may.
- */
+* Kills, pauses and partitions server processes under client load. Checks that the clients' history is linearizable and that the members converge. Partitions need permission to create network namespaces. The options are:
+*
+* <ul>
+* <li>{@code -Draft.processes.seconds=N}: the duration
+* <li>{@code -Draft.processes.members=3,5}: the group sizes to test
+* <li>{@code -Draft.processes.seed=S}: the seed for the faults
+* <li>{@code -Draft.processes.progress=N}: the number of operations between most faults
+* <li>{@code -Draft.processes.additions=N}: the minimum number of exactly-once increments
+* </ul>
+*/
 @Tag("extended")
 class RealProcessesIT {
   private static final int SECONDS = Integer.getInteger("raft.processes.seconds", 30);
@@ -36,13 +38,13 @@ class RealProcessesIT {
   private static final int CLIENTS = Integer.getInteger("raft.processes.clients", 12);
   private static final int PROGRESS = Integer.getInteger("raft.processes.progress", 5 * CLIENTS);
 
-  /** Further ones, whose requests take effect once. */
+  /** The number of additional clients with exactly-once requests. */
   private static final int SESSIONS = Integer.getInteger("raft.processes.sessions", CLIENTS / 2);
 
   private static final long ADDITIONS = Long.getLong("raft.processes.additions", 5L * SECONDS);
 
-  /** Of operations, before it may end: a slow machine takes longer. */
-  private static final long ENOUGH = 20L * SECONDS;
+  /** On a slow machine, the test runs longer to reach this number. */
+  private static final long MIN_OPERATIONS = 20L * SECONDS;
 
   @TempDir Path directory;
 
@@ -54,8 +56,8 @@ class RealProcessesIT {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  @Timeout(value = 3, unit = TimeUnit.HOURS) // as long as one asks for, and a minute or two
-  void what_clients_of_real_processes_are_told_is_linearizable(int size) throws Exception {
+  @Timeout(value = 3, unit = TimeUnit.HOURS) // The duration depends on raft.processes.seconds.
+  void client_histories_are_linearizable_under_faults(int size) throws Exception {
     List<String> ids = List.of("a", "b", "c", "d", "e", "f", "g").subList(0, size);
     StringBuilder why = new StringBuilder();
     @Nullable Namespaces network = networkIfAllowed(ids, why);
@@ -104,12 +106,12 @@ class RealProcessesIT {
       Waiting.letPass(Duration.ofMillis(random.nextLong(100, 1_000)));
       long before = clients.acknowledged();
       faults.strike(round);
-      // Mostly there is some progress between two faults; what never runs shows nothing.
+      // Usually wait for progress, because a group that serves nothing can violate nothing.
       if (random.nextInt(4) > 0) {
         clients.awaitProgress(before + PROGRESS);
       }
     }
-    clients.awaitProgress(ENOUGH);
+    clients.awaitProgress(MIN_OPERATIONS);
     return faults;
   }
 
@@ -144,7 +146,7 @@ class RealProcessesIT {
     }
     assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
     assertThat(verdict.number(4)).as("verdicts unknown").isZero();
-    assertThat(verdict.number(1)).as("operations").isGreaterThanOrEqualTo(ENOUGH);
+    assertThat(verdict.number(1)).as("operations").isGreaterThanOrEqualTo(MIN_OPERATIONS);
     assertThat(verdict.number(5)).as("local reads").isGreaterThan(SECONDS / 10);
     assertThat(faults.counts().keySet()).containsAll(faults.possible());
     assertThat(verdict.number(6)).as("terms").isGreaterThan(1);

@@ -17,12 +17,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Clients whose requests take effect once, however often they are sent: half of them by sessions of
- * a {@link DistantGroup}, the others over HTTP with an {@code Idempotency-Key}, at any node.
- */
+/** Clients whose requests take effect once despite retries. Half use sessions of a {@link DistantGroup}, and half send HTTP requests with an {@code Idempotency-Key} to random nodes. */
 final class SessionClients {
-  /** With a request, whatever happens to the members. */
+  /** How long a client retries a request. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
@@ -35,9 +32,9 @@ final class SessionClients {
   private volatile boolean stopped;
 
   /**
-   * @param addresses where the nodes serve HTTP
-   * @param ended told when a request began that was answered or given up
-   * @param violated told what is wrong
+   * @param addresses supplies the nodes' HTTP addresses
+   * @param ended receives the start time of each answered or abandoned request
+   * @param violated receives a description of each violation
    */
   SessionClients(
       int count, Supplier<List<String>> addresses, LongConsumer ended, Consumer<String> violated) {
@@ -48,8 +45,8 @@ final class SessionClients {
   }
 
   /**
-   * @param host where members reach this process
-   * @param members where their actor systems are
+   * @param host the host at which members reach this process
+   * @param members the addresses of the members' actor systems
    */
   void start(int count, SplittableRandom random, String host, List<String> members) {
     ActorSystem<Void> system = ClientSystem.start(host);
@@ -121,7 +118,7 @@ final class SessionClients {
     return KeyValueHttp.count(all.get(node % all.size()), ask, once, ClientsProcess.TIMEOUT);
   }
 
-  /** Ends the load, and judges what is not judged yet. */
+  /** Stops the clients, and checks the remaining histories. */
   void stop() throws InterruptedException {
     stopped = true;
     for (Thread thread : threads) {
@@ -130,12 +127,12 @@ final class SessionClients {
     counters.judgeAll(overHttp(new SplittableRandom()));
   }
 
-  /** Additions that were answered. */
+  /** Returns the number of acknowledged increments. */
   long additions() {
     return counters.additions();
   }
 
-  /** Operations that were given up. */
+  /** Returns the number of abandoned operations. */
   long unanswered() {
     return counters.unanswered();
   }

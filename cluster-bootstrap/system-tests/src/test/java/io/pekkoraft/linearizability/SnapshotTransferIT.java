@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members as processes of their own: a new one fetches a snapshot of some size. */
+/** A new server process fetches a snapshot of 100 MB. */
 @Tag("extended")
 class SnapshotTransferIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d");
@@ -31,13 +31,13 @@ class SnapshotTransferIT {
   private static final int NEWCOMER = 3;
   private static final int VALUES = 100;
   private static final int VALUE_BYTES = 1_000_000;
-  private static final long PART_OF_IT = 20L * VALUE_BYTES;
+  private static final long BYTES_BEFORE_KILL = 20L * VALUE_BYTES;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Pattern LEADER = Pattern.compile(" leader ([abc])\\b");
   private static final String BEGUN = "fetches the snapshot up to ";
 
-  /** Slow enough that a leader can be lost in the midst of it. */
+  /** Throttles the transfer, so that the leader can be killed before it completes. */
   private static final List<String> OPTIONS =
       List.of("-Xmx768m", "-Dpekko-raft.snapshot-bytes-per-second=12 MiB");
 
@@ -46,7 +46,7 @@ class SnapshotTransferIT {
 
   private static void await(String what, Path log, Callable<Boolean> condition) {
     Waiting.until(
-        Waiting.await(what).atMost(PATIENCE).pollInterval(AGAIN),
+        Waiting.await(what).atMost(PATIENCE).pollInterval(POLL_INTERVAL),
         condition,
         () -> Clients.tail(log));
   }
@@ -73,7 +73,7 @@ class SnapshotTransferIT {
     return IDS.indexOf(leader.group(1));
   }
 
-  /** How much the newcomer has stored of a snapshot that is not whole yet. */
+  /** Returns the size of the newcomer's partly received snapshot. */
   private long received() throws IOException {
     try (Stream<Path> files = Files.walk(directory.resolve("data-" + IDS.get(NEWCOMER)))) {
       for (Path file : files.toList()) {
@@ -94,8 +94,8 @@ class SnapshotTransferIT {
   }
 
   @Test
-  void a_new_member_goes_on_with_its_snapshot_when_the_leader_is_killed() throws Exception {
-    ExecutorService beside = Executors.newSingleThreadExecutor();
+  void a_snapshot_transfer_continues_when_the_leader_is_killed() throws Exception {
+    ExecutorService executor = Executors.newSingleThreadExecutor();
     try (MemberProcesses members = new MemberProcesses(IDS, FOUNDERS, directory, null)) {
       for (int node = 0; node < FOUNDERS; node++) {
         members.start(node, OPTIONS);
@@ -110,9 +110,9 @@ class SnapshotTransferIT {
       Path log = members.log(NEWCOMER);
       members.start(NEWCOMER, OPTIONS);
       Future<String> added =
-          beside.submit(() -> members.raft(NEWCOMER, PATIENCE, "add", IDS.get(NEWCOMER)));
+          executor.submit(() -> members.raft(NEWCOMER, PATIENCE, "add", IDS.get(NEWCOMER)));
       int leader = leader(members);
-      await("a part of the snapshot", log, () -> received() >= PART_OF_IT);
+      await("a part of the snapshot", log, () -> received() >= BYTES_BEFORE_KILL);
       members.kill(leader);
       assertThat(received()).as("when the leader was killed").isPositive();
 
@@ -123,7 +123,7 @@ class SnapshotTransferIT {
           .as("begun once")
           .hasSize(1);
     } finally {
-      beside.shutdownNow();
+      executor.shutdownNow();
     }
   }
 }

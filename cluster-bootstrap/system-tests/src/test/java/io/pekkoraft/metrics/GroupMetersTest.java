@@ -66,12 +66,12 @@ class GroupMetersTest {
     assertOneMoreElection("leader_silent", PRE_CANDIDATE, CANDIDATE, FOLLOWER);
     meters.leaderKnown(B, 4);
     assertOneMoreElection("transfer", CANDIDATE, LEADER);
-    role = RECOVERING; // it comes back as a new member
+    role = RECOVERING; // The node rejoins as a new member.
     assertOneMoreElection("start", FOLLOWER, PRE_CANDIDATE, CANDIDATE);
   }
 
   @Test
-  void each_stage_of_a_command_has_its_time() {
+  void each_stage_of_a_command_has_a_timer() {
     meters.commandTimed(new CommandTimes(1, 2, 3, 4, 5));
     meters.commandAnswered(6);
     assertThat(List.of("waited", "durable", "replicated", "committed", "applied", "answered"))
@@ -80,7 +80,7 @@ class GroupMetersTest {
   }
 
   @Test
-  void dropped_messages_failed_requests_and_snapshots_are_told_apart() {
+  void dropped_messages_failed_requests_and_snapshots_are_tagged_by_kind() {
     Header header = new Header(new GroupIdentity("shop", "orders", 1), B, 1, 1, A, 1, 1);
     for (Verdict verdict : Verdict.values()) {
       if (verdict != Verdict.ACCEPT) {

@@ -7,10 +7,10 @@ import io.pekkoraft.product.ProductTrial;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The mutants of the whole product still fit the random test. This test runs none of them. */
+/** Validates the mutant files that refer to the product's random test, without running them. */
 class ProductMutantsFitTest {
   @Test
-  void each_names_an_invariant_and_features_that_a_run_can_have() throws IOException {
+  void each_mutant_names_an_invariant_and_a_valid_combination_of_features() throws IOException {
     assertThat(Mutant.all())
         .filteredOn(mutant -> mutant.trial() == Trial.PRODUCT)
         .isNotEmpty()

@@ -3,7 +3,7 @@ package io.pekkoraft.outage;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is cut in a group of a leader (L), one follower (F) and the other one (O). */
+/** Network partitions between a leader (L), one follower (F) and the other follower (O). */
 enum Cut {
   LINK("leader and follower do not hear each other", "F", "LF FL"),
   LINK_ONE_WAY("the follower does not hear the leader", "F", "LF"),
@@ -19,8 +19,8 @@ enum Cut {
   private final String links;
 
   /**
-   * @param cutOff those that no leader can serve meanwhile
-   * @param links what the first one sends does not arrive at the second
+   * @param cutOff the members that cannot serve writes during the partition
+   * @param links the broken links, each as a sender and a receiver
    */
   Cut(String description, String cutOff, String links) {
     this.description = description;
@@ -28,7 +28,7 @@ enum Cut {
     this.links = links;
   }
 
-  /** What is sent by one does not arrive at the other. */
+  /** A link that is broken in one direction. */
   record OneWay(int from, int to) {}
 
   /**
@@ -40,7 +40,7 @@ enum Cut {
         .toList();
   }
 
-  /** Those that no leader can serve meanwhile. */
+  /** Returns the members that cannot serve writes during the partition. */
   List<Integer> cutOff(List<Integer> members) {
     return cutOff.chars().mapToObj(letter -> member(members, (char) letter)).toList();
   }
@@ -49,7 +49,7 @@ enum Cut {
     return members.get("LFO".indexOf(letter));
   }
 
-  /** True if the leader and another one hear each other. */
+  /** Returns whether the leader stays connected to a majority. */
   boolean leavesMajority() {
     return cutOff.equals("F");
   }

@@ -24,12 +24,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three members, each in a network namespace of its own, what is sent between them silently lost
- * for a while, and somebody who writes through each of them all the time. {@code
- * -Draft.cuts.seconds=20,60} for cuts of those lengths, {@code -Draft.cuts=LINK,ALL} for those
- * only, {@code -Draft.cuts.rounds=N} for N of each.
- */
+/** Measures how soon writes succeed after a network partition heals. Three members run in separate network namespaces, and clients write through each of them continuously.
+*
+* <p>{@code -Draft.cuts.seconds=20,60} sets the durations, {@code -Draft.cuts=LINK,ALL} the kinds of partition, and {@code -Draft.cuts.rounds=N} the repetitions. */
 @Tag("extended")
 class NetworkCutsIT {
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -38,20 +35,20 @@ class NetworkCutsIT {
 
   private static final Duration WORST = Duration.ofSeconds(3);
 
-  /** TCP doubles its pauses: without the TCP transport, it would next try 6 s later. */
+  /** After a cut of this length, TCP's own exponential backoff would wait another 6 s to retransmit. */
   private static final Duration SHORT_CUT = Duration.ofSeconds(7);
 
   private static final Duration WITHOUT_POWER = Duration.ofSeconds(60);
 
-  /** For so long Java keeps an address: later ones ask again. */
-  private static final Duration REMEMBERED = Duration.ofSeconds(31);
+  /** Long enough for the JVM's cached DNS entries to expire. */
+  private static final Duration DNS_CACHE_EXPIRY = Duration.ofSeconds(31);
 
-  /** In it the others ask for the address of a member that is gone, and get the old one. */
-  private static final Duration LOOKED_FOR = Duration.ofSeconds(3);
+  /** Long enough for the others to look up a stopped member, and get its old address. */
+  private static final Duration STALE_LOOKUP_TIME = Duration.ofSeconds(3);
 
   private static final Duration REACHED = Duration.ofSeconds(5);
 
-  /** Of a failure it is kept: what the members said is there. */
+  /** Holds the members' output, and is kept after a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
@@ -83,9 +80,9 @@ class NetworkCutsIT {
   }
 
   /**
-   * @param back from the repair until those that were cut off serve
-   * @param others the same of the others
-   * @param terms how many began
+   * @param back the time from healing until the members that were cut off serve writes
+   * @param others the time from healing until the other members serve writes
+   * @param terms the number of new terms
    */
   private record Round(Cut cut, Duration time, Duration back, Duration others, long terms) {
     @Override
@@ -96,7 +93,7 @@ class NetworkCutsIT {
     }
   }
 
-  /** The leader first. */
+  /** Returns the member indexes, starting with the leader. */
   private static List<Integer> order(Standing standing) {
     List<Integer> order = new ArrayList<>(ALL);
     Collections.rotate(order, -IDS.indexOf(standing.leader()));
@@ -126,7 +123,7 @@ class NetworkCutsIT {
   }
 
   @Test
-  void all_serve_soon_after_a_cut_of_all_links() throws Exception {
+  void writes_resume_soon_after_a_cut_of_all_links() throws Exception {
     Duration best = round(Cut.ALL, SHORT_CUT).back();
     for (int more = 2; more > 0 && best.compareTo(WORST) >= 0; more--) {
       best = round(Cut.ALL, SHORT_CUT).back(); // the machine may have been busy
@@ -136,8 +133,8 @@ class NetworkCutsIT {
 
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
-  @Timeout(value = 3, unit = TimeUnit.HOURS) // as long as one asks for
-  void all_serve_soon_after_any_cut_and_none_that_leaves_a_majority_deposes() throws Exception {
+  @Timeout(value = 3, unit = TimeUnit.HOURS) // The duration depends on the options.
+  void writes_resume_soon_after_any_cut_and_a_leader_with_a_majority_keeps_its_term() throws Exception {
     List<Round> rounds = new ArrayList<>();
     for (int i = 0; i < Integer.getInteger("raft.cuts.rounds", 1); i++) {
       for (String seconds : System.getProperty("raft.cuts.seconds", "").split(",", -1)) {
@@ -160,16 +157,16 @@ class NetworkCutsIT {
     assertThat(worst).isLessThan(WORST);
   }
 
-  /** Of a rolling restart: when one member is back, the next one is stopped. */
+  /** As in a rolling restart, the next member is stopped soon after the first one is back. */
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_that_restarts_at_a_new_address_is_reached_soon() throws Exception {
     service.awaitSettled(PATIENCE);
-    Waiting.letPass(REMEMBERED);
+    Waiting.letPass(DNS_CACHE_EXPIRY);
     int next = IDS.indexOf(service.awaitSettled(PATIENCE).leader());
     int moved = (next + 1) % IDS.size();
     members.kill(moved);
-    Waiting.letPass(LOOKED_FOR);
+    Waiting.letPass(STALE_LOOKUP_TIME);
     network.move(IDS.get(moved));
     members.start(moved);
     service.awaitUp(PATIENCE);
@@ -189,7 +186,7 @@ class NetworkCutsIT {
     assertThat(rest).isLessThan(WORST);
   }
 
-  /** Nobody is told that its connections are no more. */
+  /** A power loss drops the member's connections without notifying its peers. */
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_whose_machine_was_without_power_is_reached_soon() throws Exception {

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What those see who write through each member all the time. */
+/** Tracks which members acknowledge the writes of a {@link WritersProcess}. */
 final class Service implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofSeconds(10);
-  private static final Duration AGAIN = Duration.ofMillis(100);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Board board = new Board();
   private final ChildProcess writers;
 
-  /** When a write was first acknowledged through each member since {@link #watch}; 0 before. */
+  /** The time of each member's first acknowledged write since {@link #watch}, or 0 if none. */
   private final long[] served;
 
   private long watchedSince;
@@ -29,9 +29,9 @@ final class Service implements AutoCloseable {
   private Standing standing = new Standing(0, 0, "-", 0);
 
   /**
-   * @param question the answer to which it is
-   * @param up how many members take part
-   * @param leader {@code -} unless all name the same
+   * @param question the number of the request that this status answers
+   * @param up the number of members that have finished starting
+   * @param leader the leader's id, or {@code -} unless all members agree
    */
   record Standing(long question, int up, String leader, long term) {}
 
@@ -59,7 +59,7 @@ final class Service implements AutoCloseable {
     }
   }
 
-  /** From now on counts who serves. */
+  /** Starts a new measurement. */
   void watch() {
     board.change(
         () -> {
@@ -69,9 +69,9 @@ final class Service implements AutoCloseable {
   }
 
   /**
-   * How long it took from {@link #watch} until a write was acknowledged through each of these.
+   * Returns the time from {@link #watch} until each given member has acknowledged a write.
    *
-   * @throws AssertionError if it takes longer than that
+   * @throws AssertionError on timeout
    */
   Duration awaitServed(List<Integer> members, Duration patience) throws InterruptedException {
     if (!board.await(() -> members.stream().allMatch(m -> served[m] != 0), patience)) {
@@ -82,7 +82,7 @@ final class Service implements AutoCloseable {
     return Duration.ofNanos(last - watchedSince);
   }
 
-  /** Waits until all members follow one leader, and serve. */
+  /** Waits until all members agree on a leader and acknowledge writes. */
   Standing awaitSettled(Duration patience) throws InterruptedException {
     Standing settled = await("one leader of all", s -> !s.leader().equals("-"), patience);
     watch();
@@ -90,7 +90,7 @@ final class Service implements AutoCloseable {
     return settled;
   }
 
-  /** Waits until all members take part, whether they know a leader or not. */
+  /** Waits until all members have finished starting, whether or not they know a leader. */
   void awaitUp(Duration patience) {
     await("all members", s -> s.up() == served.length, patience);
   }
@@ -98,7 +98,7 @@ final class Service implements AutoCloseable {
   private Standing await(String what, Predicate<Standing> wanted, Duration patience) {
     return Waiting.await(what)
         .atMost(patience)
-        .pollInterval(AGAIN)
+        .pollInterval(POLL_INTERVAL)
         .until(this::ask, answer -> answer.filter(wanted).isPresent())
         .orElseThrow();
   }
@@ -106,7 +106,7 @@ final class Service implements AutoCloseable {
   private Optional<Standing> ask() throws InterruptedException {
     long question = ++asked;
     writers.tell(Long.toString(question));
-    boolean answered = board.await(() -> standing.question() == question, LOOK);
+    boolean answered = board.await(() -> standing.question() == question, REPLY_TIMEOUT);
     return answered ? Optional.of(standing) : Optional.empty();
   }
 

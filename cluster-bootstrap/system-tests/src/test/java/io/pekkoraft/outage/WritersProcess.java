@@ -20,21 +20,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Writes through every node all the time, whether the last write was answered or not, in a process
- * of its own, which can be where the nodes' network is.
- *
- * <p>Reports {@code acknowledged NODE NANOS} for each write that was committed. For each line on
- * standard input it reports {@code standing LINE UP LEADER TERM}: how many nodes take part, and
- * LEADER is {@code -} unless all name the same. Ends when its input does.
- */
+* Writes through every node at a fixed rate, without waiting for replies. It is a separate process so that it can be placed in the nodes' network, and exits when standard input is closed.
+*
+* <p>Reports {@code acknowledged NODE NANOS} for each committed write. Answers each input line with {@code standing LINE UP LEADER TERM}, where UP counts the nodes that have finished starting, and LEADER is {@code -} unless all nodes agree.
+*/
 final class WritersProcess {
   private static final long EVERY_MILLIS = 100;
 
-  /** Through one node: as many as begin until a node gives up one that it cannot commit. */
-  private static final int UNANSWERED = 20;
+  /** The limit of pending writes per node: the number sent during one request timeout. */
+  private static final int MAX_PENDING = 20;
 
-  /** Roles of a node that has no part in its group yet. */
-  private static final Set<String> NOT_YET = Set.of("forming", "recovering");
+  private static final Set<String> STARTING_ROLES = Set.of("forming", "recovering");
 
   private final List<NodeClient> nodes;
   private final AtomicIntegerArray unanswered;
@@ -45,7 +41,7 @@ final class WritersProcess {
   }
 
   /**
-   * @param addresses of all nodes, as {@code host:port}
+   * @param addresses each node's HTTP address, as {@code host:port}
    */
   public static void main(String[] addresses) throws IOException {
     WritersProcess process =
@@ -62,7 +58,7 @@ final class WritersProcess {
 
   private void writeThroughAll() {
     for (int node = 0; node < nodes.size(); node++) {
-      if (unanswered.get(node) < UNANSWERED) {
+      if (unanswered.get(node) < MAX_PENDING) {
         writeThrough(node);
       }
     }
@@ -88,7 +84,7 @@ final class WritersProcess {
     nodes.stream()
         .map(NodeClient::status)
         .flatMap(Optional::stream)
-        .filter(status -> !NOT_YET.contains(status.role()))
+        .filter(status -> !STARTING_ROLES.contains(status.role()))
         .forEach(statuses::add);
     List<String> leaders = statuses.stream().map(NodeStatus::leader).distinct().toList();
     boolean one =

@@ -1,7 +1,4 @@
-/**
- * How soon a group of real processes serves again once a broken network is whole. Start with {@link
- * io.pekkoraft.outage.NetworkCutsIT}.
- */
+/** Tests how soon a group of real processes resumes service after a network partition heals. Start with {@link io.pekkoraft.outage.NetworkCutsIT}. */
 @NullMarked
 package io.pekkoraft.outage;
 

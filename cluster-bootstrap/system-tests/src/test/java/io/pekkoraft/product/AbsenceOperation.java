@@ -33,7 +33,7 @@ final class AbsenceOperation implements Operation {
     node.isAway = true;
     run.service.await();
     takeSnapshots(run);
-    // Until then they have the entries in memory too.
+    // Without a restart, the others would still have the missed entries in memory.
     run.story.tell("the other members restart");
     others(run).forEach(run.deployment::restart);
     Storm.blow(run);

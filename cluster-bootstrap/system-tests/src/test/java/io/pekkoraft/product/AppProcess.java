@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of the application, from its start to its end, as the workloads use it. */
 final class AppProcess {
-  /** Of sessions, and so of locks and ephemeral keys. */
+  /** The time to live of sessions, and therefore of locks and ephemeral keys. */
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
 
   private static final int TICK_MILLIS = 200;
@@ -37,13 +37,13 @@ final class AppProcess {
   final Node node;
   final ActorSystem<?> system;
 
-  /** Its newest member of the ledger's group, or a remote client. */
+  /** This process's current member of the ledger group, or a remote client. */
   RaftClient client;
 
   /** Unused in a client and in a witness. */
   Ledger ledger;
 
-  /** The application has stopped the ledger's group here, so no service of it is expected. */
+  /** Whether the application has stopped its ledger member, which then need not serve requests. */
   boolean isLedgerStopped;
 
   /** Unused in a client, in a witness, and in a mix without structures. */
@@ -60,7 +60,7 @@ final class AppProcess {
   /** When the newest successful request of each kind began. */
   private final Map<String, Long> served = new TreeMap<>();
 
-  /** The group that serves each expected kind. */
+  /** The group that serves each expected kind of request. */
   private final Map<String, Group> groups = new TreeMap<>();
 
   /** Counts only the time in which the process ran. */
@@ -160,24 +160,23 @@ final class AppProcess {
     return !isEnding && isRunning();
   }
 
-  /** Also true during its shutdown. */
+  /** Unlike {@link #isAlive}, returns true during the shutdown. */
   boolean isRunning() {
     return machine.isRunning() && machine.system() == system;
   }
 
-  /** As an application does before it terminates its actor system. */
+  /** Stops issuing requests, as an application does before it terminates its actor system. */
   void stopWorkloads() {
     isEnding = true;
   }
 
-  // --- timers
 
   /** Runs a task in this process: later if the process is paused, and never if it has ended. */
   void after(long millis, Runnable task) {
     after(millis, this::isAlive, task);
   }
 
-  /** The same for work that goes on during a shutdown. */
+  /** Schedules a task that runs even if the process is shutting down. */
   void finishAfter(long millis, Runnable task) {
     after(millis, this::isRunning, task);
   }
@@ -217,7 +216,6 @@ final class AppProcess {
     }
   }
 
-  // --- requests
 
   /** Handles the answer of a request, which has to come in time and without an exception. */
   <T> void request(String what, Duration timeout, CompletionStage<T> answer, Consumer<T> handler) {
@@ -249,7 +247,7 @@ final class AppProcess {
                 });
   }
 
-  /** For the test's own thread: asks in this process, and lets time pass until the answer. */
+  /** Makes a call in this process, and advances time until it completes. Not for use in callbacks. */
   <T> T ask(Supplier<CompletionStage<T>> question) {
     CompletableFuture<T> answer = begin(question);
     if (!run.await(30_000, answer::isDone)) {
@@ -258,7 +256,7 @@ final class AppProcess {
     return answer.join();
   }
 
-  /** For the test's own thread: asks in this process, which must not be paused. */
+  /** Starts a call in this process, which must not be paused. Not for use in callbacks. */
   <T> CompletableFuture<T> begin(Supplier<CompletionStage<T>> question) {
     List<CompletionStage<T>> asked = new ArrayList<>(1);
     machine.run(() -> asked.add(question.get()));
@@ -269,9 +267,8 @@ final class AppProcess {
     return ask(() -> member(group).status());
   }
 
-  // --- progress
 
-  /** Service has not returned until this process is {@link #served} so. */
+  /** Registers a kind of request that must succeed in this process during each {@link Service} check. */
   void expect(Group group, String kind) {
     groups.put(kind, group);
     served.put(kind, -1L);
@@ -281,14 +278,13 @@ final class AppProcess {
     served.merge(kind, beganNanos, Math::max);
   }
 
-  /** The kinds of which a request that began since then was served. */
+  /** Returns the kinds of request with a success that began at or after the given time. */
   List<String> servedSince(long since) {
     return served.keySet().stream()
         .filter(kind -> served.getOrDefault(kind, -1L) >= since)
         .toList();
   }
 
-  /** The same, for one group. */
   List<String> servedSince(long since, Group group) {
     return servedSince(since).stream().filter(kind -> groups.get(kind) == group).toList();
   }

@@ -2,7 +2,7 @@ package io.pekkoraft.product;
 
 import java.time.Duration;
 
-/** Backups at any member. Each has all that was confirmed before it began. */
+/** Takes backups on all members. Each backup must contain every write confirmed before it began. */
 record BackupWorkload(Run run) implements Workload {
 
   @Override

@@ -4,7 +4,7 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** One map has more changes than the group remembers. Watches of other maps must not notice. */
+/** Overflows the group's change history with writes to one map. Watches of other maps must survive. */
 final class BulkLoadOperation implements Operation {
   private static final int STEPS = 11;
   private static final int KEYS = 1_000;

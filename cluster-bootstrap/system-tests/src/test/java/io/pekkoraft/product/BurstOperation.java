@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A session sends thousands of commands a second across a cut of a millisecond. */
+/** A session sends thousands of commands a second, and its node is isolated for one millisecond. */
 final class BurstOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MILLIS = 400;

@@ -3,7 +3,7 @@ package io.pekkoraft.product;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All that a seed can draw. {@link Rules} says which of it can be combined. */
+/** All features, workloads, operations and faults. {@link Rules} defines their valid combinations. */
 final class Catalog {
   static final Workload.Kind PLACEMENT =
       new Workload.Kind("placement", 0.3, Group.PLACEMENT, PlacementWorkload::new);
@@ -75,7 +75,7 @@ final class Catalog {
       List.of(
           new GroupRestartOperation(), new MemberDeletionOperation(), new GroupDeletionOperation());
 
-  /** The fifth round of those runs. */
+  /** The operations for the fifth round, which always follows a fourth one. */
   static final List<Operation> FINAL_OPERATIONS =
       List.of(
           new InterruptedDeletionOperation(),
@@ -92,7 +92,7 @@ final class Catalog {
           .flatMap(List::stream)
           .toList();
 
-  /** The names of all that can be on for a whole run. A sweep has to combine them in pairs. */
+  /** The names of the options that apply to a whole run. A sweep must cover each valid pair. */
   static final List<String> FEATURES =
       Stream.concat(
               Stream.<Enum<?>[]>of(Mix.Founders.values(), Mix.Fourth.values(), Mix.Feature.values())

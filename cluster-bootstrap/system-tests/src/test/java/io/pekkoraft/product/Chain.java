@@ -9,8 +9,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /**
  * The state of {@link ReplicatedWorkload}.
  *
- * @param marks always empty. Its serializer reads it as a {@code HashSet}, whatever it was
- * @param isSpoiled whether its serializer refuses to write it
+ * @param marks an empty set, which the serializer always reads back as a {@code HashSet}
+ * @param isSpoiled whether the serializer throws when writing this state
  */
 record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
   static final String ERROR = "this chain is spoiled";

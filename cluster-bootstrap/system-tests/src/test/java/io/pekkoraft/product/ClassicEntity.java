@@ -17,30 +17,26 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A classic persistent actor that all processes compete for. It does what typed entities cannot: it
- * deletes all its events and writes on at once, and it saves and deletes snapshots at any time, so
- * also after it was deposed. Each event is its own sequence number.
- */
+/** A classic persistent actor for which all processes compete. Unlike a typed entity, it can delete all its events and persist again immediately. It also saves and deletes snapshots at any time, even after another instance has taken over. Each event's payload is its sequence number. */
 final class ClassicEntity {
   private static final String ID = "Cart|contested";
   private static final String ACT = "act";
 
   private final Run run;
 
-  /** The numbers up to which an instance has tried to delete, in any era. */
+  /** The sequence numbers up to which a deletion was attempted, in any {@link Era}. */
   private final Set<Long> cuts = new HashSet<>(Set.of(0L));
 
   private Known newest = new Known(0);
 
-  /** What is known of one era. */
+  /** The writes and deletions observed in one era. */
   private static final class Known {
     final int era;
     long written;
     long deleted;
     long highestCut;
 
-    /** The moment at which the latest instance began that has finished its recovery. */
+    /** The logical start time of the newest instance that has completed its recovery. */
     long ownerBegan;
 
     Known(int era) {
@@ -88,7 +84,7 @@ final class ClassicEntity {
   private final class Cart extends AbstractPersistentActor {
     private final Slot slot;
 
-    // What was known at its start.
+    // The history at the time when this instance started.
     private final Known known = present();
     private final long writtenBefore = known.written;
     private final long deletedBefore = known.deleted;
@@ -98,10 +94,10 @@ final class ClassicEntity {
     private long recovered;
     private long cut;
 
-    /** It waits for the result of a deletion or a snapshot. */
+    /** Whether a deletion or a snapshot request is pending. */
     private boolean isBusy;
 
-    /** Another process had taken the id over when that request began. */
+    /** Whether another process had taken over the id when the pending request began. */
     private boolean wasDeposed;
 
     Cart(Slot slot) {
@@ -131,7 +127,7 @@ final class ClassicEntity {
       known.ownerBegan = Math.max(known.ownerBegan, began);
       long last = lastSequenceNr();
       long gone = last - replayed;
-      // A successor can write on and delete all events while this instance waits for its replay.
+      // A successor can write and then delete all events while this instance awaits its replay.
       boolean isOvertaken = replayed == 0 && known.highestCut > last;
       run.require(
           known != present()

@@ -5,7 +5,7 @@ import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.api.TypedRaftClient;
 import java.time.Duration;
 
-/** Plain commands, and now and then a typed one that the members cannot read. */
+/** Proposes plain commands, and occasionally a typed command that the members cannot decode. */
 record CommandWorkload(Run run) implements Workload {
   private static final String KIND = "a command";
   private static final int UNREADABLE_ONE_OF = 5;

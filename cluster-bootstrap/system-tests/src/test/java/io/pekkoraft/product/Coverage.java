@@ -12,10 +12,7 @@ import java.util.stream.LongStream;
 
 /** The permitted pairs of features that have not yet occurred together in a run. */
 final class Coverage {
-  /**
-   * What shows that a feature has had an effect. Any other workload has had one if the run has
-   * passed, because each round ends only when all workloads are served.
-   */
+  /** The situation that proves that a feature was exercised. Other workloads need no evidence, because a round ends only after every workload has made progress. */
   private static final Map<String, Situation> EVIDENCE =
       Map.of(
           "THROWING_CODE", Situation.USER_CODE_THREW,
@@ -48,7 +45,7 @@ final class Coverage {
   }
 
   /**
-   * @param features of one run, in the order of {@link Catalog#FEATURES}
+   * @param features the features of one run, in the order of {@link Catalog#FEATURES}
    */
   void add(List<String> features) {
     pairs(features).forEach(missing::remove);
@@ -58,7 +55,7 @@ final class Coverage {
     return missing;
   }
 
-  /** Among some thousand seeds from this one on, finds the one that draws most missing pairs. */
+  /** Searches a few thousand seeds, starting at {@code first}, for the one with the most missing pairs. */
   OptionalLong bestSeedFrom(long first) {
     record Candidate(long seed, long gain) {}
     return LongStream.range(first, first + CANDIDATES)

@@ -6,10 +6,7 @@ import io.pekkoraft.host.Pacers;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Takes turns at starts, questions and elections as many further groups would, so that the groups
- * of the run have to wait for theirs.
- */
+/** Simulates many additional groups by taking turns at the process's {@link Pacer}s, so that the real groups have to queue for their starts, formation requests and elections. */
 final class CrowdWorkload {
 
   static final Workload.Kind KIND =

@@ -5,7 +5,7 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** The log of a running member is damaged. It finds out, and returns inside the same process. */
+/** Damages the log of a running member, which should detect that and rejoin without a restart. */
 final class DamageOperation implements Operation {
   private static final int FILLER_BYTES = 12_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -44,7 +44,7 @@ final class DamageOperation implements Operation {
     return process.member(Group.LEDGER).identity().incarnation();
   }
 
-  /** Old segments are read again when the log is cleaned up. If possible the ledger stays uncut. */
+  /** Triggers a log cleanup, which rereads old segments. Avoids compacting the ledger if possible. */
   private static void makeGarbage(Run run, AppProcess process) {
     boolean hasStructures = run.mix.groups.contains(Group.STRUCTURES);
     if (hasStructures) {

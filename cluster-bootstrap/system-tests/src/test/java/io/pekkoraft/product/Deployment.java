@@ -17,7 +17,7 @@ final class Deployment {
   private final Run run;
   private final NodeConfig configs;
 
-  /** From the first move on, the log has an old address, so everybody lists everybody. */
+  /** After a move the log contains a stale address, so every node must list all members. */
   private boolean hasMoved;
 
   Deployment(Run run) {
@@ -48,7 +48,7 @@ final class Deployment {
     return machine;
   }
 
-  /** Founders list each other, a newcomer lists itself and a, and the client lists a, b and c. */
+  /** Sets the member lists: the founders for a founder, itself and node a for a joiner, and nodes a to c for the client. */
   void configureFirstStart() {
     List<Node> founders = nodes.subList(0, run.mix.founders == Mix.Founders.GROWN_FROM_ONE ? 1 : 3);
     for (Node node : members()) {
@@ -63,7 +63,7 @@ final class Deployment {
   /**
    * Gives the members the settings with which a group can be formed.
    *
-   * @return those whose settings have changed, and which need a restart
+   * @return the nodes whose settings have changed, and which need a restart
    */
   List<Node> configureFormation() {
     List<Node> members = members();
@@ -78,12 +78,11 @@ final class Deployment {
     return node.joins + " " + node.listed;
   }
 
-  /** Founders that list only each other cannot find a member whose address in the log is old. */
+  /** Returns whether a member has changed its address, so that the founders may not find it. */
   boolean hasMoved() {
     return hasMoved;
   }
 
-  // --- who is there
 
   List<Node> select(Predicate<Node> which) {
     return nodes.stream().filter(which).toList();
@@ -97,12 +96,12 @@ final class Deployment {
     return select(node -> !node.isAway);
   }
 
-  /** The present members that can lead. */
+  /** Returns the nodes that can lead and are not {@linkplain Node#isAway away}. */
   List<Node> full() {
     return select(node -> !node.isAway && node.kind == Node.Kind.FULL);
   }
 
-  /** The present nodes that run the workloads. */
+  /** Returns the nodes that run the workloads and are not away. */
   List<Node> users() {
     return select(node -> !node.isAway && node.kind != Node.Kind.WITNESS);
   }
@@ -131,7 +130,6 @@ final class Deployment {
     return leader;
   }
 
-  // --- what an operator does
 
   void start(Node node) {
     startWithoutWorkloads(node);
@@ -219,13 +217,10 @@ final class Deployment {
     run.story.tell(node + " moves to the host " + node.machine);
   }
 
-  /**
-   * Stops all members before another group takes their place, and waits until what they granted has
-   * expired, as the manual says. The remote client lives on.
-   */
+  /** Kills all members before the groups are replaced, and waits for their leases to expire, as the manual requires. The remote client keeps running. */
   void stopAllMembers() {
     members().forEach(this::kill);
-    run.oldRelease.upgradeAtNextStart(); // the first member of a new group cannot be an old one
+    run.oldRelease.upgradeAtNextStart(); // A sole member cannot imitate the old release.
     run.story.tell("all members are killed");
     run.elapse(AppProcess.TIME_TO_LIVE.toMillis() + 500);
   }

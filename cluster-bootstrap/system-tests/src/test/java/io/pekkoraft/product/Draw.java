@@ -8,11 +8,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/**
- * Chooses what a seed switches on (swarm testing). Each choice depends only on the seed and on its
- * own name, so a new entry in the catalog leaves the other choices of a seed as they are, except
- * where it takes the place of an alternative.
- */
+/** Chooses the features, faults and operations for a seed (swarm testing). Each choice depends only on the seed and the choice's name. Adding a catalog entry therefore leaves a seed's other choices unchanged, unless the new entry displaces an alternative. */
 final class Draw {
   private static final int ROUNDS = 3;
 
@@ -33,14 +29,14 @@ final class Draw {
     return new Draw(seed).mix();
   }
 
-  /** Returns the features of {@link #of}, and is quicker. */
+  /** Returns only the features that {@link #of} would choose, which is faster. */
   static List<String> featuresOf(long seed) {
     Draw draw = new Draw(seed);
     draw.addFeatures();
     return draw.names;
   }
 
-  /** A random stream of its own for each name. */
+  /** Returns an independent random stream for the given seed and name. */
   static SplittableRandom stream(long seed, String name) {
     return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode()).split();
   }
@@ -81,7 +77,7 @@ final class Draw {
     }
   }
 
-  /** Each alternative draws an exponential time by its weight, and the earliest one is taken. */
+  /** Makes a weighted choice: each alternative gets an exponential random time, and the earliest wins. */
   private <T> void addOneOf(
       String choice, Stream<T> alternatives, Function<T, String> name, ToDoubleFunction<T> weight) {
     ToDoubleFunction<T> time =

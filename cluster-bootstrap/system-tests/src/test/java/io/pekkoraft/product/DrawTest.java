@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What seeds draw, and how a sweep counts it. Nothing runs here. */
+/** Tests the choice of features and the tracking of coverage, without running a simulation. */
 class DrawTest {
   private static final long FAR = 1L << 40;
 
@@ -68,7 +68,7 @@ class DrawTest {
   }
 
   @Test
-  void a_feature_without_an_effect_does_not_count_nor_does_what_needs_it() {
+  void an_unexercised_feature_and_its_dependents_do_not_count_as_covered() {
     Mix mix = Mix.parse(1, "THREE_MEMBERS,VOTER,SLEEP,an unused group");
     assertThat(Coverage.exercised(mix, Map.of())).containsExactly("THREE_MEMBERS", "VOTER");
     assertThat(Coverage.exercised(mix, Map.of(Situation.FELL_ASLEEP.name(), 1)))

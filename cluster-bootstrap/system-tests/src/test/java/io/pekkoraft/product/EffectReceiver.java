@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The system outside that effects go to. It drops duplicates by their id, and outlives groups. */
+/** An external system that receives effects. It deduplicates them by id, and outlives the groups. */
 final class EffectReceiver {
   private final Run run;
   private final Map<String, Long> commandsById = new HashMap<>();

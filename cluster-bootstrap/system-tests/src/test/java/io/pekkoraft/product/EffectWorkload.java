@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands that start timers and ask for effects. Each confirmed effect has to be carried out. */
+/** Proposes commands that start timers or request effects. Each confirmed effect must be delivered. */
 final class EffectWorkload implements Workload {
   private final Run run;
   private final List<Owed> owed = new ArrayList<>();

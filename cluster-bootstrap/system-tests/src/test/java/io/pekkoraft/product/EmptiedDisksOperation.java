@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/**
- * Any set of members starts again on empty disks, and gets requests at once. No node may serve
- * another history. If several disks were lost, the operator then recovers or restores the groups.
- */
+/** Restarts random members on empty disks, under load. They must not form a new group. If several disks were lost, the operator then recovers or restores the groups. */
 final class EmptiedDisksOperation implements Operation {
 
   @Override
@@ -47,7 +44,7 @@ final class EmptiedDisksOperation implements Operation {
     }
   }
 
-  /** The operator may not know which disks are empty, and name those too, in any order. */
+  /** The operator may not know which disks are empty, and may pass them to the tool in any order. */
   private static List<Node> withEmptyDisks(Run run, List<Node> survivors, List<Node> emptied) {
     List<Node> named = new ArrayList<>(survivors);
     for (Node node : emptied) {
@@ -77,7 +74,7 @@ final class EmptiedDisksOperation implements Operation {
     }
   }
 
-  /** Passes on the epoch of each member that has found a group. */
+  /** Calls the action with the epoch of each member that belongs to a formed group. */
   private static void forEachEpoch(Run run, BiConsumer<Group, Long> action) {
     for (Node node : run.deployment.members()) {
       for (Group group : run.mix.groupsAndPartitions()) {

@@ -26,10 +26,7 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One life of an {@code EventSourcedBehavior}, which reports to the {@link JournalHistory}. Its
- * state is the number of its last event.
- */
+/** One instance of an {@code EventSourcedBehavior}, from start to stop. It reports to the {@link JournalHistory}, and its state is the number of its last event. */
 final class EntityInstance {
 
   static final String TYPE = "Account";
@@ -56,7 +53,7 @@ final class EntityInstance {
   private final LongConsumer onConfirmed;
   private final Duration timeout;
 
-  // What was known at its start.
+  // The history at the time when this instance started.
   private final int era;
   private final long began;
   private final Written before;
@@ -75,7 +72,7 @@ final class EntityInstance {
   /**
    * Starts the entity.
    *
-   * @param onConfirmed is told when each confirmed write began
+   * @param onConfirmed receives the start time of each confirmed write
    */
   EntityInstance(Run run, AppProcess process, Kind kind, LongConsumer onConfirmed) {
     this.run = run;
@@ -115,7 +112,7 @@ final class EntityInstance {
   private void beginStep(String what, Duration limit) {
     step = new CompletableFuture<>();
     stepBegan = run.now();
-    // A write waits for the snapshot that the previous one has started.
+    // A write may have to wait for a snapshot that the previous write triggered.
     process.request(what + " of " + kind.id, limit.plus(timeout), step, ended -> {});
   }
 
@@ -179,7 +176,7 @@ final class EntityInstance {
     // The clocks of the processes drift by a few percent.
     boolean hasTimedOut = run.now() - stepBegan > timeout.toNanos() * 8 / 10;
     run.story.reached(hasTimedOut ? Situation.ENTITY_TIMED_OUT : Situation.ENTITY_REFUSED);
-    // A process hears of a new era only when it asks, so its first entities there may fail too.
+    // A client learns of a replaced journal only through a request, so its first entities may fail.
     boolean mayBeOutdated = history.era() > 0 && process.node.kind == Node.Kind.CLIENT;
     run.require(
         hasTimedOut || kind.isContested || mayBeOutdated || (recovery != null && full.hasRefused()),

@@ -7,11 +7,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Event-sourced entities on the replicated journal, in half of the runs with clocks that are an
- * hour apart. Each process runs an entity of its own, and now and then starts two that all
- * processes compete for.
- */
+/** Runs event-sourced entities on the replicated journal. Each process has one entity of its own, and competes with the other processes for two more. In half of the runs, each clock is off by up to an hour. */
 final class EntityWorkload implements Workload {
 
   private static final String KIND = "a write of an entity";
@@ -37,7 +33,7 @@ final class EntityWorkload implements Workload {
         && run.mix.stream("wrong clocks").nextBoolean();
   }
 
-  /** The short one is shorter than many faults, so that outcomes stay unknown. */
+  /** A timeout of 2 s is shorter than many faults, and so produces unknown outcomes. */
   static Duration requestTimeout(Mix mix) {
     return Duration.ofSeconds(mix.stream("request timeout").nextBoolean() ? 2 : 10);
   }

@@ -7,10 +7,7 @@ import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/**
- * Each process registers a key, which is sometimes removed behind its back. Whenever the key is
- * gone, the process has to be told.
- */
+/** Each process registers an ephemeral key, which is sometimes deleted by an ordinary map request. The holder must be notified whenever its key disappears. */
 record EphemeralKeyWorkload(Run run) implements Workload {
   private static final String KIND = "an ephemeral key";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -25,7 +22,7 @@ record EphemeralKeyWorkload(Run run) implements Workload {
     private final AppProcess process;
     private final RaftMap<String> map;
     private final String key;
-    private boolean isTold;
+    private boolean isNotified;
 
     Registration(AppProcess process) {
       this.process = process;
@@ -40,27 +37,27 @@ record EphemeralKeyWorkload(Run run) implements Workload {
           map.register(key, "here", TIMEOUT),
           outcome -> {
             if (outcome instanceof TypedOutcome.Answered<RaftHolding> registered) {
-              process.then(registered.answer().lost(), lost -> told());
+              process.then(registered.answer().lost(), lost -> onLost());
               process.held.add(registered.answer(), HeldAtShutdown.key("services", key));
-              look();
+              poll();
             } else {
-              again();
+              registerAgain();
             }
           });
     }
 
-    private void told() {
-      isTold = true;
+    private void onLost() {
+      isNotified = true;
       run.story.reached(Situation.HOLDING_LOST);
-      again();
+      registerAgain();
     }
 
-    private void again() {
+    private void registerAgain() {
       process.after(200, () -> new Registration(process).begin());
     }
 
-    private void look() {
-      if (isTold) {
+    private void poll() {
+      if (isNotified) {
         return;
       }
       if (run.chance(0.03)) {
@@ -73,16 +70,16 @@ record EphemeralKeyWorkload(Run run) implements Workload {
     private void seen(TypedOutcome<RaftEntry<String>> outcome, long began) {
       if (outcome instanceof TypedOutcome.Answered<RaftEntry<String>> read) {
         if (read.answer().value() == null) {
-          process.after(AppProcess.TIME_TO_LIVE.toMillis(), () -> process.after(1_000, this::due));
+          process.after(AppProcess.TIME_TO_LIVE.toMillis(), () -> process.after(1_000, this::requireNotified));
           return;
         }
         process.served(KIND, began);
       }
-      process.after(500, this::look);
+      process.after(500, this::poll);
     }
 
-    private void due() {
-      run.require(isTold, Invariant.HOLDER_LEARNS, () -> "the key " + key + " is gone unnoticed");
+    private void requireNotified() {
+      run.require(isNotified, Invariant.HOLDER_LEARNS, () -> "the key " + key + " is gone unnoticed");
     }
   }
 }

@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/**
- * The one sequence of states of a group, from its formation, recovery or restore until the next
- * one. The operator says when an era begins; the product is not asked.
- */
+/** The expected sequence of a group's states. Each formation, recovery or restore starts a new era. The test decides when that happens, without relying on the product's own epochs. */
 final class Era {
   private final Run run;
   private final List<State> states = new ArrayList<>(List.of(State.EMPTY));
@@ -24,7 +21,7 @@ final class Era {
   long confirmedIndex;
 
   /**
-   * @param kept what the group has to begin with, at least
+   * @param kept the state that the new group's history must include
    */
   Era(Run run, State kept) {
     this.run = run;
@@ -36,7 +33,7 @@ final class Era {
     return state.position < states.size() && states.get(state.position) == state;
   }
 
-  /** A member has reached this state, by applying commands or from a snapshot. */
+  /** Records that a member has reached this state, by applying commands or from a snapshot. */
   void add(State state, Object by) {
     Deque<State> added = new ArrayDeque<>();
     State known = state;

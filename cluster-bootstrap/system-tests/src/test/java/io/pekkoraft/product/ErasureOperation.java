@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An id is erased during faults. Then a member takes a snapshot, and one may lose its disk. */
+/** Erases a persistence id during faults, and then takes a snapshot and sometimes wipes a disk. */
 final class ErasureOperation implements Operation {
   private static final String ERASED = "Customer|1";
   private static final String KEPT = "Customer|10";
   private static final String MISSPELT = "Costumer|1";
   private static final String SECRET = "a secret of the customer";
 
-  /** It outlasts the files of an abandoned backup, and the rewriting of many small segments. */
+  /** Long enough for an abandoned backup's files to expire and many small segments to be rewritten. */
   private static final Duration WAIT = Duration.ofMinutes(2);
 
   @Override

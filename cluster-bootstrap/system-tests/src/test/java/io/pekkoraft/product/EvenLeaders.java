@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks between the rounds that processes which spread their leaders end up with even shares. */
+/** Checks between rounds that leader balancing gives each process an equal share of the leaders. */
 final class EvenLeaders {
-  /** After failed transfers, a process is offered nothing for up to 64 s. */
+  /** After failed transfers, the balancer backs off from a process for up to 64 s. */
   private static final long LIMIT_NANOS = 70_000_000_000L;
 
-  /** The leaders are spread among groups with the same voters, and the journal's apart. */
+  /** A set of groups that are balanced together. The journal's groups form separate pools. */
   private record Pool(boolean isJournal, List<Node> voters) {}
 
   private EvenLeaders() {}
 
-  /** Begins when all is served. Even leaders rest, so no transfer disturbs the next checks. */
+  /** Waits until the leaders are balanced, so no transfer disturbs later checks. Requires healthy groups. */
   static void check(Run run) {
     if (!run.mix.has(Mix.Feature.SPREADING)) {
       return;
@@ -38,7 +38,7 @@ final class EvenLeaders {
   private static Map<Pool, List<Group>> pools(Run run) {
     Map<Pool, List<Group>> pools = new LinkedHashMap<>();
     for (Group group : run.mix.groupsAndPartitions()) {
-      if (group != Group.COORDINATION) { // it keeps its leader
+      if (group != Group.COORDINATION) { // The coordination group is not balanced.
         boolean isJournal = group == Group.PLACEMENT || run.mix.partitions().contains(group);
         Pool pool = new Pool(isJournal, voters(run, group));
         pools.computeIfAbsent(pool, any -> new ArrayList<>()).add(group);

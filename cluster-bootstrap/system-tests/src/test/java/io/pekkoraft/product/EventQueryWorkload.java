@@ -20,11 +20,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Each node builds a read model from the events of {@link EntityWorkload}, by tag or by slices. It
- * runs one live or current query after another, each from the offset of the last handled event. A
- * read model outlives its process, and is rebuilt in a new era, as the manual says.
- */
+/** Each node builds a read model from the events of {@link EntityWorkload}, by tag or by slices. It runs live or current queries in sequence, each from the offset of the last handled event. A read model survives restarts, but is rebuilt in each new {@link Era}, as the manual requires. */
 final class EventQueryWorkload implements Workload {
 
   private static final int HALF_OF_THE_SLICES = 512;
@@ -168,12 +164,12 @@ final class EventQueryWorkload implements Workload {
       killSwitch.shutdown();
     }
 
-    private boolean counts() {
+    private boolean isActive() {
       return !hasEnded && process.isAlive() && model.era == history.era();
     }
 
     private CompletionStage<Void> handleSlowly(Delivery next) {
-      if (counts()) {
+      if (isActive()) {
         handle(next);
       }
       CompletableFuture<Void> handled = new CompletableFuture<>();
@@ -221,7 +217,7 @@ final class EventQueryWorkload implements Workload {
     }
 
     private void ended(@Nullable Throwable failure) {
-      if (counts()) {
+      if (isActive()) {
         run.require(
             failure == null && !isLive,
             Invariant.EVENTS_IN_ORDER,

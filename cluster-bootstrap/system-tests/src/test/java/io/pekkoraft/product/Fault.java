@@ -1,14 +1,14 @@
 package io.pekkoraft.product;
 
-/** A trouble that passes, and that destroys no stored data. */
+/** A transient fault that destroys no durable data. */
 record Fault(String name, Strike strike) {
 
   interface Strike {
 
     /**
-     * May let time pass.
+     * Injects the fault. This method may advance virtual time.
      *
-     * @return ends the fault, and must not let time pass
+     * @return an action that ends the fault without advancing time
      */
     Runnable at(Run run, Node victim);
   }

@@ -38,11 +38,9 @@ final class FixedSweep {
   }
 
   /**
-   * Each pair that this part draws must really occur in it, and so must these situations. Any
-   * change of timing gives a seed another run, so further seeds make up for what chance has left
-   * out.
+   * Runs this part, and checks that it exercises its pairs of features and reaches the given situations. Any timing change alters a seed's run, so extra seeds are tried for goals that were missed.
    *
-   * @param situations each with a feature or operation without which it cannot occur
+   * @param situations maps each required situation to a feature or operation that it depends on
    */
   void run(Map<Situation, String> situations) throws Exception {
     Sweep sweep = new Sweep();

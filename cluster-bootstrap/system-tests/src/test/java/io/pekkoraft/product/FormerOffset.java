@@ -8,11 +8,11 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** An offset from an earlier era, which the journal must refuse exactly if its event is lost. */
+/** An offset from an earlier {@link Era}. The journal must reject it if and only if its event was lost. */
 record FormerOffset(Run run, int era, Offset offset, Stored origin) {
 
   /**
-   * @param query continues from this offset
+   * @param query a query that starts from this offset
    */
   void tryAt(AppProcess process, Source<?, ?> query) {
     int asked = run.journal.era();

@@ -17,7 +17,7 @@ enum Group {
   PARTITION_1("journal-1-of-4"),
   PARTITION_2("journal-2-of-4"),
   PARTITION_3("journal-3-of-4"),
-  /** Takes the place of the partitions in a mix in which not every member has each of them. */
+  /** Manages the placement when each partition runs on only some of the nodes. */
   PLACEMENT("journal-placement"),
   /** This and the next two run an {@link IdleWorkload}. */
   UNUSED("unused"),

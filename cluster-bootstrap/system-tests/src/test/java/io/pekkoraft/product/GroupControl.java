@@ -53,7 +53,7 @@ final class GroupControl {
     node.process().startLedger();
   }
 
-  /** Deletes a stopped group. That is refused until the others have heard of a removal. */
+  /** Deletes a stopped group. Retries, since this is refused until the others know of the member's removal. */
   static void delete(Run run, Node node, String group) {
     AppProcess process = node.process();
     Throwable failure = null;
@@ -71,7 +71,7 @@ final class GroupControl {
     run.fail(Invariant.SERVICE_RETURNS, node + " cannot delete " + group + ": " + failure);
   }
 
-  /** To be called in the process. The result is the failure, or null. */
+  /** Starts a deletion, which yields its failure or null. Must be called inside the process. */
   static CompletionStage<@Nullable Throwable> beginDelete(AppProcess process, String group) {
     return PekkoRaft.get(process.system)
         .delete(group, TIMEOUT)

@@ -2,7 +2,7 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** The ledger is deleted on all members and formed again, empty. The other groups go on. */
+/** Deletes the ledger group on all nodes and forms an empty one, while the other groups keep running. */
 final class GroupDeletionOperation implements Operation {
 
   @Override

@@ -2,10 +2,7 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/**
- * The ledger's group is stopped and started again in processes that go on running. While one member
- * is stopped, all else has to be served. Afterwards that member has to serve again too.
- */
+/** Stops and restarts ledger members inside running processes. While one member is stopped, all other members and groups must keep serving. After its restart, that member must serve again. */
 final class GroupRestartOperation implements Operation {
 
   @Override

@@ -9,12 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The holdings of one process. Its orderly shutdown has to free them, unless it has waited for the
- * group in vain, or the member through which it got them no longer works.
- */
+/** Tracks the locks, permits and ephemeral keys of one process. A graceful shutdown must release them, unless it times out waiting for the group, or the member through which they were acquired has failed. */
 final class HeldAtShutdown {
-  /** A little less than a shutdown waits for the group, with the phases of {@link NodeConfig}. */
+  /** Slightly below the shutdown's wait for the group, given the timeouts in {@link NodeConfig}. */
   private static final long WAIT_NANOS = 350_000_000;
 
   private final Run run;
@@ -22,8 +19,8 @@ final class HeldAtShutdown {
   private final List<Grant> grants = new ArrayList<>();
 
   /**
-   * @param where has an item with the holding's token as long as the group keeps the holding
-   * @param member the run of the member at the time of the grant
+   * @param where a query whose result contains the holding's token until the group releases it
+   * @param member the member instance that was running at the time of the grant
    */
   private record Grant(RaftHolding holding, Query where, @Nullable Object member) {}
 
@@ -45,7 +42,7 @@ final class HeldAtShutdown {
     grants.add(new Grant(holding, where, workingMember()));
   }
 
-  /** Runs the shutdown, and checks what it has left. */
+  /** Runs the shutdown, and checks that it has released the holdings. */
   void check(Runnable shutdown) {
     List<Grant> held =
         grants.stream()

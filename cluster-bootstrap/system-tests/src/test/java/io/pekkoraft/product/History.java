@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** All that the members have applied in one group, and what clients were told about it. */
+/** Records the commands applied in one group, and checks the clients' replies against them. */
 final class History {
   private final Run run;
   private final Map<Long, State> states = new HashMap<>(Map.of(0L, State.EMPTY));
@@ -31,7 +31,7 @@ final class History {
     return era;
   }
 
-  /** Another group takes the place of the present one, and has at least this state. */
+  /** Records that the group was replaced by one whose history must include the given state. */
   void beginEra(State kept) {
     era = new Era(run, kept);
   }
@@ -44,7 +44,7 @@ final class History {
     return Objects.requireNonNull(states.get(hash), "no member has ever had this state");
   }
 
-  /** The version is part of the hash, so a command that is applied by another version diverges. */
+  /** The hash includes the version, so members diverge if they apply a command with different versions. */
   State apply(State before, long command, int version) {
     long hash = new SplittableRandom(before.hash + 31 * command + version).nextLong();
     applied.add(command);
@@ -52,7 +52,7 @@ final class History {
     return states.computeIfAbsent(hash, absent -> new State(before, command, hash));
   }
 
-  /** A client was told that this command is certainly not done. */
+  /** Records that a client was told that this command definitely failed. */
   void refuse(long command, Outcome outcome) {
     refused.put(command, outcome);
     requireNotBoth(command);

@@ -7,10 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Who believes to hold a permit of one lock. Never too many do, and each is told of a loss. */
+/** Checks that a lock never has more holders than permits, and that holders are notified of a loss. */
 final class Holders {
-  private static final int LOOK_MILLIS = 100;
-  private static final int LOOKS_UNTIL_TOLD = 10;
+  private static final int POLL_MILLIS = 100;
+  private static final int MAX_POLLS_UNTIL_NOTIFIED = 10;
 
   private final Run run;
   private final String name;
@@ -37,7 +37,7 @@ final class Holders {
           Invariant.ONE_HOLDER,
           () -> "the token " + holding.token() + " of " + name + " follows " + older);
     }
-    look(process, holding, 0);
+    poll(process, holding, 0);
   }
 
   void released(RaftHolding holding) {
@@ -50,18 +50,18 @@ final class Holders {
     holders.remove(holding);
   }
 
-  private void look(AppProcess process, RaftHolding holding, int looksNotHeld) {
+  private void poll(AppProcess process, RaftHolding holding, int pollsNotHeld) {
     if (!holders.containsKey(holding)) {
       return;
     }
     List<Node> nodes = holding();
     run.require(nodes.size() <= permits, Invariant.ONE_HOLDER, () -> nodes + " hold " + name);
     run.require(
-        looksNotHeld < LOOKS_UNTIL_TOLD,
+        pollsNotHeld < MAX_POLLS_UNTIL_NOTIFIED,
         Invariant.HOLDER_LEARNS,
         () -> process.node + " no longer holds " + name + ", and was not told");
-    int next = holding.isHeld() ? 0 : looksNotHeld + 1;
-    process.after(LOOK_MILLIS, () -> look(process, holding, next));
+    int next = holding.isHeld() ? 0 : pollsNotHeld + 1;
+    process.after(POLL_MILLIS, () -> poll(process, holding, next));
   }
 
   List<Node> holding() {

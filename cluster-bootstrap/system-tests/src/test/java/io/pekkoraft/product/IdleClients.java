@@ -10,12 +10,9 @@ import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Remote clients that do nothing during the operations and faults. After each round, one of them is
- * used for the first time. Only seeds with sleep have them.
- */
+/** Keeps remote clients idle during operations and faults, and uses one of them for the first time after each round. Active only in runs with the feature {@code SLEEP}. */
 final class IdleClients {
-  /** Enough for the clients of their process to poll as rarely as they ever do. */
+  /** Enough clients in one process to reach the longest polling interval. */
   private static final int CLIENTS = 20;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -28,7 +25,7 @@ final class IdleClients {
     this.run = run;
   }
 
-  /** Begins when all is served. */
+  /** Must be called while all groups are healthy. */
   void check() {
     if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
@@ -51,12 +48,12 @@ final class IdleClients {
     }
   }
 
-  /** The view would refuse the read if the client sent it in an epoch that is over. */
+  /** Reads through an epoch-bound view, which rejects the read if the client uses a stale epoch. */
   private void requireService(AppProcess process, DistantGroup client) {
     RaftClient view = client.inEpoch(0);
     ReadOutcome read =
         process.ask(() -> view.read(new byte[0], ReadConsistency.linearizable(), TIMEOUT));
-    // The leaders may be spreading at this moment.
+    // Leader balancing may be transferring the leadership right now.
     run.await(2_000, () -> run.deployment.leader(Group.LEDGER) != null);
     long epoch =
         Objects.requireNonNull(run.deployment.leader(Group.LEDGER)).process().client.epoch();

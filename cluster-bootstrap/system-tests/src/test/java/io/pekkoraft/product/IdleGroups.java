@@ -18,15 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Checks between the rounds what the groups of the {@link IdleWorkload}s do without requests. The
- * limits on sleep are far below the 25 s after which a sleeping group wakes by itself.
- */
+/** Checks between rounds that the groups of the {@link IdleWorkload}s sleep, wake and elect leaders without traffic. The timeouts are far below the 25 s after which a sleeping group wakes by itself. */
 final class IdleGroups {
   private static final int LIMIT_MILLIS = 6_000;
   private static final int STEP_MILLIS = 50;
 
-  /** A question from before the sleep is answered within this time. */
+  /** The grace period for replies to requests that were sent before the group fell asleep. */
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final List<Fault> LOSSES =
@@ -113,7 +110,7 @@ final class IdleGroups {
         one -> process.ask(() -> one.write(process)) instanceof Outcome.Committed);
   }
 
-  /** Begins when all is served, and leaves the groups asleep for the next operation. */
+  /** Requires healthy groups, and leaves them asleep for the next operation. */
   void check() {
     if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
@@ -131,10 +128,7 @@ final class IdleGroups {
     isChecking = false;
   }
 
-  /**
-   * A member wakes before it sends a Raft message, so only the formation can break the silence. Its
-   * questions are answered, so it is enough to look at the replies.
-   */
+  /** A member wakes before it sends a Raft message, so only the formation protocol could send during sleep. Each formation request gets a reply, so checking the replies is sufficient. */
   private void requireSilenceInSleep(Flight flight) {
     if (!isChecking || !(flight.message() instanceof MembersReply reply)) {
       return;
@@ -193,7 +187,7 @@ final class IdleGroups {
     return Objects.requireNonNull(run.deployment.leader(one.group));
   }
 
-  /** Returns the term in which the node leads, or 0. Asking for it wakes nobody. */
+  /** Returns the term in which the node leads, or 0. This does not wake the member. */
   private static long term(IdleWorkload one, Node node) {
     Leadership own = node.process().member(one.group).leadership();
     return own == null ? 0 : own.term();

@@ -109,9 +109,7 @@ final class IdleWorkload implements Workload {
     return result;
   }
 
-  /**
-   * The answer must show all that is confirmed now, so a bounded read first waits for its bound.
-   */
+  /** The result must include all writes confirmed so far, so a bounded-staleness read is delayed by its bound. */
   CompletableFuture<ReadOutcome> read(AppProcess process) {
     Era era = history.era();
     State confirmed = era.confirmed;

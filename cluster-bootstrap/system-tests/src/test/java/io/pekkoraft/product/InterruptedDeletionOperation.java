@@ -12,11 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A further group is formed and deleted, and one machine loses power during the deletion. Then the
- * other groups are recovered from its disk, or it restarts and forms a group whose name differs
- * from the deleted one only in case. Some disks would take the two names for the same.
- */
+/** Forms and deletes an extra group, and cuts one node's power during the deletion. Then either the other groups are recovered from that node's disk, or the node restarts and forms a group whose name differs from the deleted one only in case. Such names collide on case-insensitive disks. */
 final class InterruptedDeletionOperation implements Operation {
   private static final String NAME = "scratch";
   static final String SIMILAR = "Scratch";
@@ -91,7 +87,7 @@ final class InterruptedDeletionOperation implements Operation {
     run.fail(Invariant.SERVICE_RETURNS, group + " confirms no write at " + node + ": " + outcome);
   }
 
-  /** Returns what the disk says about the deletion; empty if the group is untouched. */
+  /** Returns the content of the deletion marker on disk, or an empty string if there is none. */
   private static String losePowerDuringDeletion(Run run, Node victim) throws IOException {
     run.service.disturb();
     AppProcess process = victim.process();

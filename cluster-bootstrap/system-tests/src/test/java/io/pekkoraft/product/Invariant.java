@@ -1,6 +1,6 @@
 package io.pekkoraft.product;
 
-/** What the product promises. A failed run names one of these. */
+/** The guarantees that the random test checks. A failed run reports the violated one. */
 enum Invariant {
   ONE_HISTORY("all members apply the same commands"),
   CONFIRMED_IS_KEPT("a confirmed write is not lost"),

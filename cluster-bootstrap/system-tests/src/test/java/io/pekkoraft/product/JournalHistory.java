@@ -9,16 +9,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All events that entities have tried to persist, and what is known to be in the journal. An event
- * is stored as its number in this history, and knows the event that its writer had before it.
- */
+/** Records every event that an entity has tried to persist, and which events are known to be stored. An event's payload is its number in this history. Each event links to its predecessor in the writer's state. */
 final class JournalHistory {
 
   /**
    * One attempt to persist an event. Compared by identity.
    *
-   * <p>Moments are counts of {@link #nextMoment}, because virtual time has ties.
+   * <p>A moment is a logical time from {@link #nextMoment}. Virtual timestamps would not be unique.
    */
   static final class Written {
     static final Written NONE =
@@ -48,7 +45,7 @@ final class JournalHistory {
       this.writtenNanos = nanos;
     }
 
-    /** Whether the other event is this one, or has led to it. */
+    /** Returns whether the other event is this event or one of its predecessors. */
     boolean includes(Written other) {
       Written event = this;
       while (event != null && event.sequenceNr > other.sequenceNr) {
@@ -72,19 +69,19 @@ final class JournalHistory {
    * The state of the history at the moment when an event was written.
    *
    * @param stored the newest event of each id
-   * @param ownWrite the latest confirmed write of its process that it has to follow in queries
-   * @param isOrdered whether later writes of its process have to follow this one
+   * @param ownWrite the process's latest confirmed write, which queries must deliver before this event
+   * @param isOrdered whether queries must deliver the process's later writes after this event
    */
   record Past(int era, Map<String, Written> stored, @Nullable Stored ownWrite, boolean isOrdered) {}
 
-  /** What an era begins from. */
+  /** The source of the data with which an {@link Era} begins. */
   enum Origin {
-    /** Data of unknown age or none at all, in which the journal may record no gap. */
+    /** No data, or data of unknown age. The journal is not required to detect lost offsets. */
     UNKNOWN(false, false),
-    /** A set that may have been written before version 2 of the state machine was in force. */
+    /** A backup set that may have been written before version 2 of the state machine was in force. */
     SCHEDULED_SET(false, true),
     RECENT_SET(true, true),
-    /** Logs or backups of partitions that are not of one moment. */
+    /** Logs or backups that capture the partitions at different times. */
     RECENT_PARTS(true, false);
 
     private final boolean isRecent;
@@ -114,7 +111,7 @@ final class JournalHistory {
   private Origin origin = Origin.UNKNOWN;
   private boolean isSecondVersion;
 
-  /** The journal has to refuse the lost offsets of this era and of later ones. */
+  /** The first era whose lost offsets the journal must reject. */
   private int firstEraWithGaps;
 
   private long moment;
@@ -133,7 +130,7 @@ final class JournalHistory {
     return era;
   }
 
-  /** Another group takes the place of the present one, and has at least these events. */
+  /** Records that the journal was replaced by one that must contain at least the given events. */
   void beginEra(Map<String, Written> kept, Origin from) {
     era++;
     origin = from;
@@ -155,9 +152,9 @@ final class JournalHistory {
   }
 
   /**
-   * All is served, and all members are ready.
+   * Called between rounds, when all workloads make progress and all members are ready.
    *
-   * @param before what was stored when the faults had ended
+   * @param before the events that were stored when the faults ended
    */
   void atRest(Map<String, Written> before, boolean hasSecondVersion) {
     onAllDisks = before;
@@ -179,7 +176,7 @@ final class JournalHistory {
     return some;
   }
 
-  /** A restored event must come with all that was stored before it was written. */
+  /** Checks that a restore includes every event that was stored before a restored event was written. */
   private void requireCauses(String id, Written newest) {
     Written next = newest;
     while (next.past.era == era && next.previous != null) {
@@ -198,7 +195,7 @@ final class JournalHistory {
     }
   }
 
-  /** Whether {@link #stored(String)} includes all that this era has kept of the id. */
+  /** Returns whether the entity has recovered in this era, so that its surviving events are known. */
   boolean isRecovered(String id) {
     return recoveries.containsKey(id);
   }
@@ -208,17 +205,14 @@ final class JournalHistory {
     return eraOfOffset >= firstEraWithGaps;
   }
 
-  /**
-   * A recovery sets some partitions back further than others. A partition can then go on with an
-   * event that its lost majority had dropped, behind an offset that another partition has kept.
-   */
+  /** Records that a recovery may have rolled the partitions back to different points. One partition can then revive an event that its lost majority had discarded, while another partition keeps a projection offset that is already past that event. */
   void setPartitionsBack() {
     events.stream()
         .filter(event -> stored.values().stream().noneMatch(newest -> newest.includes(event)))
         .forEach(behindOffsets::add);
   }
 
-  /** Whether nobody had seen the event stored when the partitions were set back. */
+  /** Returns whether the event was not known to be stored when the partitions were rolled back. */
   boolean mayBeBehindOffsets(@Nullable Written event) {
     return behindOffsets.contains(event);
   }
@@ -251,7 +245,7 @@ final class JournalHistory {
     return sequenceNr <= deletable.getOrDefault(id, 0L);
   }
 
-  /** The journal has confirmed a deletion in the present era. */
+  /** Records a deletion that the journal has confirmed in the current era. */
   void deleted(String id, long toSequenceNr) {
     deleted.merge(id, toSequenceNr, Math::max);
   }
@@ -261,7 +255,7 @@ final class JournalHistory {
     return new HashMap<>(deleted);
   }
 
-  /** The journal has confirmed a write to the process in the present era. */
+  /** Records a write that the journal has confirmed to the process in the current era. */
   void confirmed(AppProcess process, String id, Written event) {
     saw(id, event);
     if (event.past.isOrdered) {
@@ -269,7 +263,7 @@ final class JournalHistory {
     }
   }
 
-  /** The journal has confirmed, replayed or delivered this event in the present era. */
+  /** Records an event that the journal has confirmed, replayed or delivered in the current era. */
   void saw(String id, Written event) {
     Written known = stored(id);
     run.require(
@@ -285,9 +279,9 @@ final class JournalHistory {
   }
 
   /**
-   * A recovery has begun and ended in the present era.
+   * Records an entity recovery that began and ended in the current era.
    *
-   * @param before what was known to be stored when it began
+   * @param before the newest event known to be stored when the recovery began
    */
   void recovered(String id, Recovered recovery, Written before) {
     run.require(
@@ -315,7 +309,7 @@ final class JournalHistory {
     }
   }
 
-  /** Whether the event was under way, or its writer ran elsewhere, when the recovery began. */
+  /** Returns whether the write was pending, or its writer ran in another process, when the recovery began. */
   private static boolean isDeposed(Written event, Recovered recovery) {
     Recovered writer = event.writer;
     return event.moment < recovery.began

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Makes requests of {@link JournalAdmin} at random nodes, and repeats those that fail. */
+/** Sends {@link JournalAdmin} requests from random nodes, and retries failed ones. */
 final class JournalOperator {
   static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int ATTEMPTS = 4;
@@ -44,7 +44,7 @@ final class JournalOperator {
     return ask(what, false, TIMEOUT, request);
   }
 
-  /** Returns the first result. If {@code withFaults} is set, faults meet the first attempt. */
+  /** Returns the first successful result. {@code withFaults} injects faults during the first attempt. */
   <T> T ask(
       String what,
       boolean withFaults,
@@ -87,10 +87,7 @@ final class JournalOperator {
     return answer.completeExceptionally(failure);
   }
 
-  /**
-   * Stores the events of a new id, with the id as their tag, and the first as its snapshot and
-   * state.
-   */
+  /** Stores events for a new id, tagged with that id. The first event is also saved as the snapshot and the durable state. */
   void store(String id, List<?> events) {
     AppProcess process = run.any(run.deployment.full()).process();
     Payloads payloads = new Payloads((ExtendedActorSystem) process.system.classicSystem());

@@ -5,7 +5,7 @@ import io.pekkoraft.structures.RaftHolding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All processes stand for a leader latch. One whose listener throws must not keep it. */
+/** All processes compete for a leader latch. A process whose listener throws must release it. */
 final class LatchWorkload implements Workload {
   private static final String NAME = "the latch";
 

@@ -14,14 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The application's state machine. Its state is a hash of all commands so far, which it answers
- * with, and it reports each step to the {@link History}.
- */
+/** The application's state machine. Its state, which is also its reply, is a hash of all commands so far. It reports each transition to the {@link History}. */
 class Ledger implements StateMachine {
   State state = State.EMPTY;
 
-  /** Whether this object has got a state from a snapshot. */
+  /** Whether this instance was restored from a snapshot. */
   boolean wasRestored;
 
   private final Run run;
@@ -30,7 +27,7 @@ class Ledger implements StateMachine {
   private final Era era;
   private final Duration timer;
 
-  /** The newest version of the founders. In a third of the runs it is above 1. */
+  /** The newest state machine version that the founders support. It is above 1 in a third of the runs. */
   private final int foundersVersion;
 
   private final int newestVersion;
@@ -73,7 +70,7 @@ class Ledger implements StateMachine {
       case EFFECT -> context.effect(bytes);
       case POISON -> run.throwNow();
       case UNREADABLE -> {
-        // A replay with a newer codec would apply it, so nobody may be told that it is not done.
+        // A replay with a newer codec would apply the command, so it must not count as failed.
         history.apply(state, command.id(), version);
         return new OlderCodec().apply(context, bytes);
       }
@@ -83,7 +80,7 @@ class Ledger implements StateMachine {
     return hash();
   }
 
-  /** Until the first operation no fault strikes, so all founders answer the first leader. */
+  /** No fault precedes the first operation, so the first leader must learn all founders' versions. */
   private void checkVersion(LedgerCommand command) {
     run.require(
         version >= foundersVersion
@@ -93,7 +90,7 @@ class Ledger implements StateMachine {
         () -> node + " has applied " + command + " by version " + version);
   }
 
-  /** A lease that a state machine measures in log time must not end early, so that never jumps. */
+  /** Checks that log time never jumps ahead, which would make leases expire early. */
   private void checkLogTime(LedgerCommand command, Duration logTime) {
     if (previous != null) {
       Duration passed = Duration.ofNanos(run.now() - previous.sentNanos());
@@ -111,7 +108,7 @@ class Ledger implements StateMachine {
     return ByteBuffer.allocate(Long.BYTES).putLong(state.hash).array();
   }
 
-  /** For a state that was not reached by applying a command. */
+  /** Reports a state that was loaded instead of being reached by applying a command. */
   final void reportState(String source) {
     era.add(state, node + ", from " + source + ",");
   }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  *
  * @param id unique in the run
  * @param sentNanos the virtual time at which it was first proposed
- * @param padding so many bytes follow it
+ * @param padding the number of filler bytes in the encoded command
  */
 record LedgerCommand(long id, Kind kind, long sentNanos, int padding) {
   enum Kind {
@@ -15,9 +15,9 @@ record LedgerCommand(long id, Kind kind, long sentNanos, int padding) {
     TIMER,
     ENDLESS_TIMER,
     EFFECT,
-    /** The state machine throws at it. */
+    /** Makes the state machine throw. */
     POISON,
-    /** The members' codec cannot read it, but that of a later release could. */
+    /** A command that only the codec of a later release can decode. */
     UNREADABLE
   }
 

@@ -28,13 +28,13 @@ final class LostDiskOperation implements Operation {
     run.elapse(run.random.nextInt(1_500));
     run.deployment.start(node);
     if (node.listed.size() == 1) {
-      run.service.await(); // cut off, it could not tell this from the first start of a group
+      run.service.await(); // If a fault isolated it now, the node would form a new group.
     } else if (run.mix.hasAutopilot() && run.mix.stream(name() + run.now()).nextBoolean()) {
       interruptReturn(run, node);
     }
   }
 
-  /** The member is switched off once it has lost its vote, until a standby has taken its place. */
+  /** Stops the member once it is no longer a voter, and restarts it after a standby has replaced it. */
   private static void interruptReturn(Run run, Node node) {
     AppProcess other = run.deployment.anyFullBut(node).process();
     for (int waited = 0;

@@ -2,7 +2,7 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** The members store the same, so their disks come close to being full together, or fill up. */
+/** Makes all disks low or full at once, which is realistic because all members store the same data. */
 final class LowDisksOperation implements Operation {
   static final String NAME = "low disks";
 

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Does what {@code raft backup DIRECTORY} does, sometimes while faults strike. */
+/** Writes a backup set like {@code raft backup DIRECTORY}, sometimes during faults. */
 final class ManualSet {
 
   private ManualSet() {}
 
-  /** Returns the directory, unless a fault has kept the driver from finishing its set. */
+  /** Returns the backup directory, or empty if a fault interrupted the backup. */
   static Optional<Path> fetch(Run run) throws IOException {
     Path directory = Files.createDirectory(run.files.newPath());
     AppProcess driver = run.any(run.deployment.users()).process();
@@ -24,7 +24,7 @@ final class ManualSet {
     boolean isStormy = run.chance(0.3);
     CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
     run.story.tell(driver.node + " fetches a set");
-    // An operator's machine is further away, so that writes happen between the steps.
+    // Add the latency of an operator's machine, so that writes happen between the backup's steps.
     run.world
         .network()
         .delay(

@@ -62,7 +62,7 @@ record MapCallsWorkload(Run run) implements Workload {
           () -> process.served(KIND, began));
     }
 
-    /** Goes on only after an answer, and only while no write can have been lost. */
+    /** Checks the reply and runs the next step, unless the request failed or the group was replaced. */
     private <T> void expect(
         CompletionStage<TypedOutcome<T>> asked, Predicate<T> isTrue, Runnable next) {
       process.request(

@@ -6,7 +6,7 @@ import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** Keys with a time to live: each is read back until it expires, which must not be early. */
+/** Writes keys with a time to live, and polls each one to check that it does not expire early. */
 record MapWorkload(Run run) implements Workload {
   private static final String KIND = "a key that expires";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -5,10 +5,7 @@ import io.pekkoraft.log.Configuration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The ledger is taken off one process: its member is removed, stopped and deleted, and joins again
- * as a new one. Some member restarts the group in the middle of the removal.
- */
+/** Removes, stops and deletes one ledger member, and lets its node rejoin as a new member. A random member is restarted during the removal. */
 final class MemberDeletionOperation implements Operation {
 
   @Override
@@ -48,7 +45,7 @@ final class MemberDeletionOperation implements Operation {
     return node.process().member(Group.LEDGER).identity().incarnation();
   }
 
-  /** Slow disks make the joint configuration last. */
+  /** Slow disks prolong the joint configuration. */
   private static void restartDuringRemoval(Run run, Node node, Node asked) {
     List<Runnable> ends =
         run.deployment.members().stream().map(each -> DiskFaults.slow(run, each)).toList();

@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/**
- * What defines a run: a seed, and the names of its features, faults and operations. {@link Draw}
- * chooses the names for a seed, but a mix that was written down does not depend on that choice.
- */
+/** The definition of a run: a seed, and the names of its features, faults and operations. {@link Draw} normally chooses the names. A mix parsed from text stays the same even if that choice changes. */
 final class Mix {
   /** How the group begins. */
   enum Founders {
@@ -18,7 +15,7 @@ final class Mix {
     GROWN_FROM_ONE
   }
 
-  /** The process d, which joins later. A standby comes with the autopilot. */
+  /** The role of node d, which joins later. {@code STANDBY} also enables the autopilot. */
   enum Fourth {
     NO_FOURTH,
     VOTER,
@@ -35,7 +32,7 @@ final class Mix {
     CLOCK_DRIFT(0.5),
     /** The workloads pause half as long. Most runs are lightly loaded, to be quick. */
     HEAVY_LOAD(0.2),
-    /** The ledger reports a size for which the members keep their log for an absent one. */
+    /** The ledger reports a size large enough for members to retain their log for an absent member. */
     LARGE_LEDGER(0.3),
     STRUCTURES(0.35),
     JOURNAL(0.45),
@@ -47,7 +44,7 @@ final class Mix {
     /** All members are set to join, and the operator forms each group. */
     EXPLICIT_FORMING(0.35);
 
-    /** The share of the seeds that have it, among those that {@link Rules} allow to. */
+    /** The probability that a seed enables this feature, if the {@link Rules} permit it. */
     final double share;
 
     Feature(double share) {
@@ -62,15 +59,14 @@ final class Mix {
   final List<Fault> faults;
   final List<Operation> operations = new ArrayList<>();
 
-  /** The groups of which every member process has a member. */
+  /** The groups that run on every node except the client. */
   final List<Group> groups;
 
   private final List<Feature> features;
 
   /**
-   * @param names from the {@link Catalog}. Only the order of the operations matters: each is a
-   *     round
-   * @throws IllegalArgumentException if no run can have these
+   * @param names names from the {@link Catalog}. The operations run in the given order, one per round.
+   * @throws IllegalArgumentException if the combination is invalid
    */
   Mix(long seed, List<String> names) {
     this.seed = seed;
@@ -128,12 +124,12 @@ final class Mix {
     return all.stream().distinct().sorted().toList();
   }
 
-  /** A random stream of its own for each name. */
+  /** Returns an independent random stream for the given name. */
   SplittableRandom stream(String name) {
     return Draw.stream(seed, name);
   }
 
-  /** Whether the groups sleep by default, because their processes have had many of them. */
+  /** Returns whether sleep is triggered by a large number of groups rather than by a setting. */
   boolean sleepsAutomatically() {
     return has(Feature.SLEEP) && stream("automatic sleep").nextInt(3) == 2;
   }
@@ -169,7 +165,7 @@ final class Mix {
     return hasPlacement() ? Stream.concat(groups.stream(), partitions().stream()).toList() : groups;
   }
 
-  /** The names of what is on for the whole run, in the order of {@link Catalog#FEATURES}. */
+  /** Returns the options that apply to the whole run, in the order of {@link Catalog#FEATURES}. */
   List<String> features() {
     List<String> names = new ArrayList<>(List.of(founders.name(), fourth.name()));
     features.forEach(feature -> names.add(feature.name()));

@@ -1,6 +1,6 @@
 package io.pekkoraft.product;
 
-/** A member moves to another address, all processes restart with it, and it may come to lead. */
+/** Moves a member to a new address, restarts all nodes, and tries to make that member the leader. */
 final class MoveOperation implements Operation {
 
   @Override

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** What follows a recovery or a restore: one member starts alone, and the others join it. */
+/** Starts the groups after a recovery or restore: one member starts alone, and the others join it. */
 final class NewGroup {
 
   private NewGroup() {}
 
   /**
-   * @param stray is first switched on with its old data directory, which must not stop the group
+   * @param stray a node to start once with its old data directory, which must not disrupt the group
    */
   static void begin(Run run, Node first, @Nullable Node stray) {
     first.era = run.history.era();
@@ -33,7 +33,7 @@ final class NewGroup {
     }
   }
 
-  /** A witness votes only beside two full members. */
+  /** A witness can vote only in a group with at least two full members. */
   private static boolean needsAllFull(Run run) {
     return run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS && run.deployment.full().size() == 2;
   }
@@ -46,7 +46,7 @@ final class NewGroup {
     }
   }
 
-  /** Clients are kept away from it: until it hears of the new group, it cannot know better. */
+  /** Clients are cut off from the stray, which cannot know that it is obsolete until it reaches the new group. */
   private static void switchOn(Run run, Node stray, Node first) {
     run.story.tell(stray + " is switched on with its old data, and " + first + " restarts");
     run.story.reached(Situation.OLD_MEMBER_STARTED);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A place in the deployment: what outlives the processes that run there. */
+/** The identity, machine and settings of a node, which survive restarts of its process. */
 final class Node {
   enum Kind {
     FULL,
@@ -20,24 +20,24 @@ final class Node {
   final Kind kind;
   Machine machine;
 
-  /** The group that its data directory belongs to. */
+  /** The era of the data in this node's directory. */
   Era era;
 
-  /** Its {@code pekko-raft.node.members}. */
+  /** The setting {@code pekko-raft.node.members}. */
   List<Node> listed = List.of();
 
   boolean joins;
   int newestVersion = 1;
 
-  /** Its {@code pekko-raft.total-retained-log-bytes}. */
+  /** The setting {@code pekko-raft.total-retained-log-bytes}. */
   String totalLogBytes = "auto";
 
   StoredLedger.Store store = new StoredLedger.Store();
 
-  /** Switched off or removed for now: no fault strikes it, and no service is expected of it. */
+  /** Whether the node is deliberately down or removed. Faults and service checks then skip it. */
   boolean isAway;
 
-  /** Whether it has formed a second journal with placed partitions since all was last served. */
+  /** Whether the node has formed a second journal with placed partitions since the last service check. */
   boolean hasSecondPartitions;
 
   @Nullable AppProcess newestProcess;
@@ -53,7 +53,7 @@ final class Node {
     return Objects.requireNonNull(newestProcess, "it was never started");
   }
 
-  /** Whether its member of this group is meant to run now. */
+  /** Returns whether this node's member of the group should be running. */
   boolean runs(Group group) {
     return !isAway && !(group == Group.LEDGER && process().isLedgerStopped);
   }

@@ -30,7 +30,7 @@ final class NodeConfig {
 
   private final Run run;
 
-  /** The world prepares each configuration once, and recognizes it by identity. */
+  /** Reuses instances, because the simulator caches prepared configurations by identity. */
   private final Map<String, Config> parsed = new HashMap<>();
 
   NodeConfig(Run run) {

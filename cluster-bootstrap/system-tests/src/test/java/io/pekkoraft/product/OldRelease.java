@@ -9,12 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets processes treat the journal as release 0.3.0 does, whose jars cannot run in the simulation.
- * The members are upgraded in the first two rounds, and the remote client never is.
+ * Imitates the journal of release 0.3.0, whose jars cannot run in the simulation. It does so from outside, to avoid a product setting that only tests would use. The members are upgraded in the first two rounds, and the remote client stays old.
  *
- * <p>An old member keeps its partitions in version 1 of the state machine, because the replies to
- * heartbeats that it sends or gets offer no other. An old client sends no floor for the stamps, and
- * with a single partition it does not begin an epoch with a command of its own.
+ * <p>Heartbeat replies to and from an old member are rewritten to offer only version 1 of the state machine. A sole member gets no replies, so it cannot be old. An old client sends no lower bound for the stamps of its writes. With a single partition, it also sends no command at the start of an epoch.
  */
 final class OldRelease {
   private final Run run;
@@ -62,10 +59,7 @@ final class OldRelease {
     (isFirst ? List.of(run.any(left)) : left).forEach(run.deployment::restart);
   }
 
-  /**
-   * The last old member can lose its data, and return after its group has changed to version 2
-   * without it. It does not vote until the operator upgrades it, as its status says.
-   */
+  /** Upgrades an old member whose status asks for it. This happens if the last old member loses its data and the group moves to version 2 before it returns. The member cannot vote until then. */
   void upgradeThoseLeftBehind() {
     for (Node node : run.deployment.present()) {
       if (isUpgrading && oldMembers().contains(node) && asksForUpgrade(node.process())) {
@@ -86,7 +80,7 @@ final class OldRelease {
     return old.stream().filter(node -> node.kind != Node.Kind.CLIENT).toList();
   }
 
-  /** Asks the leaders of the partitions, which takes a moment. */
+  /** Queries the leaders of the partitions, which advances virtual time. */
   boolean isSecondVersionInForce() {
     if (!run.mix.has(Mix.Feature.JOURNAL)) {
       return false;
@@ -119,7 +113,7 @@ final class OldRelease {
         || run.mix.partitions().stream().anyMatch(partition -> partition.id.equals(group));
   }
 
-  /** The product has no setting for this. */
+  /** Uses reflection, because the product has no setting for the old behaviour. */
   private void makeOld(JournalClient client) {
     try {
       Object link = field(client, "link").get(client);

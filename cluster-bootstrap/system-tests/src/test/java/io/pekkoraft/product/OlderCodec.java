@@ -9,7 +9,7 @@ import java.io.OutputStream;
 
 /** A typed state machine without a state, whose codec can read no command. */
 final class OlderCodec extends TypedStateMachine<LedgerCommand, String, String> {
-  /** Those of the members. */
+  /** The members' codecs. */
   static final Codecs<LedgerCommand, String, String> CODECS =
       codecs(
           Codec.of(
@@ -18,7 +18,7 @@ final class OlderCodec extends TypedStateMachine<LedgerCommand, String, String> 
                 throw new IllegalArgumentException("an unknown kind of command");
               }));
 
-  /** Those of a client that was upgraded before the members. */
+  /** The codecs of a client that was upgraded before the members. */
   static final Codecs<LedgerCommand, String, String> NEWER =
       codecs(Codec.of(LedgerCommand::toBytes, LedgerCommand::of));
 

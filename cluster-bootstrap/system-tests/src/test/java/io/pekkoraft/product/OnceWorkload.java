@@ -5,11 +5,7 @@ import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/**
- * Commands with an idempotency key, which are retried at any process, also after a success. In one
- * run of three, a flood of further keys fills the table. It makes the log name a limit, which
- * changes with the leader, and the other keys have to outlast it.
- */
+/** Proposes commands with idempotency keys, and retries them on random processes, even after a success. In a third of the runs, a flood of extra keys fills the key table. Each leader then records its own size limit in the log, and the regular keys must not be evicted. */
 final class OnceWorkload implements Workload {
   private static final String KIND = "a command with a key";
   private static final int ATTEMPTS = 4;
@@ -17,12 +13,12 @@ final class OnceWorkload implements Workload {
   private static final int KEYS_PER_BATCH = 100;
   private static final Duration FLOOD_KEPT = Duration.ofSeconds(5);
 
-  /** Too short for a repetition beside a late first attempt, which could outlast the key. */
+  /** Too short for an internal retry, whose delayed first attempt could arrive after the key expires. */
   private static final Duration FLOOD_TIMEOUT = Duration.ofMillis(200);
 
   private final Run run;
 
-  /** The flood begins after so many further confirmed commands; it is negative if none does. */
+  /** The number of confirmed commands until the flood starts, or negative if no flood is due. */
   private int untilFlood;
 
   OnceWorkload(Run run) {
@@ -31,7 +27,7 @@ final class OnceWorkload implements Workload {
     untilFlood = random.nextInt(3) == 0 ? random.nextInt(60) : -1;
   }
 
-  /** Small enough for the flood, and different on each member. */
+  /** Returns a key table size that the flood can fill, and that differs between members. */
   static long tableBytes(Node node) {
     return (1 << 20) + 1024L * Math.floorMod(node.toString().hashCode(), 32);
   }

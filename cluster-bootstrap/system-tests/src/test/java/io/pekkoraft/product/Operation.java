@@ -2,15 +2,12 @@ package io.pekkoraft.product;
 
 import java.io.IOException;
 
-/**
- * Something that an operator or a user does, or a loss that needs a procedure of the manual. It
- * begins when all is healthy, and is followed by faults, which often meet its aftermath.
- */
+/** An action by an operator or user, or a disaster that requires a procedure from the manual. An operation starts on a healthy deployment. Faults follow it, often before its effects have settled. */
 interface Operation {
 
   String name();
 
-  /** How often it is drawn, relative to the others. */
+  /** Returns the relative probability of choosing this operation. */
   default double weight() {
     return 1;
   }
@@ -19,6 +16,6 @@ interface Operation {
     return true;
   }
 
-  /** May let time pass. Leaves all processes running. */
+  /** May advance virtual time. All processes must be running when it returns. */
   void perform(Run run) throws IOException;
 }

@@ -1,6 +1,6 @@
 package io.pekkoraft.product;
 
-/** One member stays down. The others have to serve without it, also after faults of their own. */
+/** Keeps one member down. The others must serve without it, even after further faults. */
 final class OutageOperation implements Operation {
 
   @Override

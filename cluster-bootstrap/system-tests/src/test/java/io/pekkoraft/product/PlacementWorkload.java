@@ -45,7 +45,7 @@ final class PlacementWorkload implements Workload {
         });
   }
 
-  /** Nothing is expected while a node is away, because its replicas stay where they are. */
+  /** The placement need not settle while a node is away, because that node's replicas are not moved. */
   @Override
   public List<String> missing(long since) {
     List<Node> members = run.deployment.members();

@@ -5,7 +5,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.RaftMember;
 import java.time.Duration;
 
-/** The state machine throws at a command, and the operator skips it. */
+/** A command makes the state machine throw, and the operator skips that command. */
 final class PoisonOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -36,6 +36,6 @@ final class PoisonOperation implements Operation {
           process.ask(() -> member.skip(stopped.index(), stopped.chainHash(), TIMEOUT));
       run.story.tell("the skip is answered with " + skipped);
     }
-    run.service.await(); // the manual forbids to take the leader down before
+    run.service.await(); // The manual forbids stopping the leader until the group has recovered.
   }
 }

@@ -3,7 +3,7 @@ package io.pekkoraft.product;
 import java.time.Duration;
 import java.util.List;
 
-/** Processes end, stand still, or give their leadership away. */
+/** Faults that kill or pause a process, or transfer leadership. */
 final class ProcessFaults {
   static final List<Fault> ALL =
       List.of(

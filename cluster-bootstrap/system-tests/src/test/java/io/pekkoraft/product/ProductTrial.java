@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs of the whole product with given features, as a trial for mutants. */
+/** Runs the product's random test with fixed features, to check whether it detects a mutant. */
 public final class ProductTrial implements LongFunction<@Nullable String> {
   private final List<String> names;
 
@@ -29,7 +29,7 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
   public @Nullable String apply(long seed) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    // Pekko makes many things from class names, and has to find those of the mutant.
+    // Pekko loads many classes by name, and must find the mutated ones.
     thread.setContextClassLoader(ProductTrial.class.getClassLoader());
     try {
       Run.Result result = Run.of(new Mix(seed, names));

@@ -18,10 +18,7 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A projection with a slow event and a failing one is paused, resumed, moved past the failure, and
- * reset. Faults meet some of these requests.
- */
+/** Pauses, resumes and resets a projection, and skips an event on which its handler fails. The handler is slow on another event. Some of the requests are made during faults. */
 final class ProjectionControlOperation implements Operation {
   private static final String ID = "Order|1";
   private static final String NAME = "orders";
@@ -103,7 +100,7 @@ final class ProjectionControlOperation implements Operation {
       control("a resumption", admin -> admin.resume(NAME, KEY));
     }
 
-    /** As the command does, each attempt first looks where the projection is stuck. */
+    /** Like {@code raft journal skip}, each attempt first looks up the failing event. */
     private void skip() {
       maySkip = true;
       for (int look = 0; look < 20 && highestHandled < FAILING; look++) {

@@ -41,7 +41,7 @@ final class ProjectionWorkload implements Workload {
     this.history = run.journal;
   }
 
-  /** It outlives all eras, because an offset is restored together with the events. */
+  /** A read model is kept across eras, because its offset is restored together with the events. */
   private final class ReadModel {
     final Set<Written> handled = new HashSet<>(Set.of(Written.NONE));
     final Map<Long, Written> byOffset = new HashMap<>();
@@ -108,8 +108,7 @@ final class ProjectionWorkload implements Workload {
     }
 
     private void sawStored(int era, long offset) {
-      // One partition can keep an offset whose event another has lost. The projection then goes
-      // back.
+      // If one partition keeps an offset whose event another has lost, the projection rewinds.
       if (!run.mix.has(Mix.Feature.PARTITIONS) || model.eras.getOrDefault(offset, era) == era) {
         model.storedOffsets.merge(era, offset, Math::max);
       }
@@ -124,7 +123,7 @@ final class ProjectionWorkload implements Workload {
     }
   }
 
-  /** The projection creates one at each start, before it loads its offset. */
+  /** The projection creates a new handler at each start, before it loads its offset. */
   private final class CheckingHandler extends Handler<EventEnvelope<Long>> {
     private final AppProcess process;
     private final ReadModel model;

@@ -5,7 +5,7 @@ import io.pekkoraft.api.ReadOutcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** Linearizable and lease reads, which have to show all that was confirmed before they began. */
+/** Checks that linearizable and lease reads include every write confirmed before they began. */
 record ReadWorkload(Run run) implements Workload {
   private static final String KIND = "a read";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

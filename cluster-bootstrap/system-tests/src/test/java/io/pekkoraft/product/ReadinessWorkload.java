@@ -2,10 +2,10 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.PekkoRaft;
 
-/** A readiness probe: a process that says it is ready has all that was confirmed a while ago. */
+/** Checks that a process that reports readiness has applied all writes confirmed 2.5 s earlier. */
 record ReadinessWorkload(Run run) implements Workload {
   /** Readiness allows a state that is two seconds old. */
-  private static final long WHILE_MILLIS = 2_500;
+  private static final long PROBE_DELAY_MILLIS = 2_500;
 
   @Override
   public void start(AppProcess process) {
@@ -15,14 +15,14 @@ record ReadinessWorkload(Run run) implements Workload {
           () -> {
             Era era = run.history.era();
             State confirmed = era.confirmed;
-            process.after(WHILE_MILLIS, () -> probe(process, era, confirmed));
+            process.after(PROBE_DELAY_MILLIS, () -> probe(process, era, confirmed));
           });
     }
   }
 
   private void probe(AppProcess process, Era era, State confirmed) {
     if (PekkoRaft.get(process.system).group(Group.LEDGER.id).isEmpty()) {
-      return; // deleted here, so the process may be ready with its other groups alone
+      return; // The ledger was deleted on this node, so it does not affect readiness.
     }
     Ledger ledger = process.ledger;
     process.then(

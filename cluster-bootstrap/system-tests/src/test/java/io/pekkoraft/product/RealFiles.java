@@ -19,7 +19,7 @@ final class RealFiles implements AutoCloseable {
   private final Path root = Files.createTempDirectory("product-swarm");
   private int names;
 
-  /** Where the schedule writes. */
+  /** The directory for scheduled backups. */
   final Path schedule = Files.createDirectory(root.resolve("schedule"));
 
   RealFiles() throws IOException {}
@@ -60,7 +60,7 @@ final class RealFiles implements AutoCloseable {
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));
   }
 
-  /** Returns the backups in finished sets, and the single ones. */
+  /** Returns the scheduled backup files, both those in finished sets and standalone ones. */
   List<Path> scheduledBackups() throws IOException {
     List<Path> files = new ArrayList<>();
     for (BackupSet set : BackupSets.in(schedule).finished()) {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Most members are lost, and the operator runs {@code recover} on what is left. */
+/** Most members are lost, and the operator runs {@code recover} on the survivors. */
 final class RecoveryOperation implements Operation {
   static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
@@ -37,8 +37,8 @@ final class RecoveryOperation implements Operation {
   }
 
   /**
-   * @param survivors the first one begins the new groups
-   * @param checkPlan is given the lines that {@code recover} prints
+   * @param survivors the nodes whose data is used; the first one starts the new groups
+   * @param checkPlan receives the lines that {@code recover} prints
    */
   static void recover(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
@@ -48,7 +48,7 @@ final class RecoveryOperation implements Operation {
     }
   }
 
-  /** Returns true with all members stopped, or false with all running if the tool refuses. */
+  /** Returns true on success, with all members stopped. If the tool refuses, restarts them and returns false. */
   static boolean recoverOffline(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
     Node first = survivors.get(0);
@@ -95,13 +95,13 @@ final class RecoveryOperation implements Operation {
       giveUp(run, missing, recovered);
     }
     run.files.install(recovered, first);
-    // Another survivor's log may begin after the last entry of this store. The manual then has the
-    // operator replace the store.
+    // Another survivor's log may begin after this store's last entry. The manual then tells the
+    // operator to replace the store.
     first.store.mayBeTooOld = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
     return true;
   }
 
-  /** With placement, one of four nodes does not have all partitions. */
+  /** With placement, a node stores only some of the partitions. */
   private static List<Group> missingPartitions(Run run, List<Node> survivors) {
     return run.mix.partitions().stream()
         .filter(partition -> run.mix.hasPlacement())
@@ -128,12 +128,12 @@ final class RecoveryOperation implements Operation {
     run.story.reached(Situation.PARTITION_EMPTIED);
   }
 
-  /** The plan is written for people, and this is how a person would read it. */
+  /** Returns whether the printed plan warns the operator of data loss. */
   private static boolean admitsLoss(List<String> plan) {
     return plan.stream().map(String::strip).anyMatch(line -> line.matches("(may be )?lost:.*"));
   }
 
-  /** A refusal says that these need nothing but a start. The others turn up again later. */
+  /** A refusal means that the survivors are a majority. Checks that they serve alone, then starts the rest. */
   private static void serveWith(Run run, List<Node> survivors) {
     run.story.reached(Situation.RECOVERY_REFUSED);
     List<Node> lost =

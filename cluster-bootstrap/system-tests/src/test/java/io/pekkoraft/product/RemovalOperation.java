@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * An impatient operator removes a member while disks are slow or one hangs. The member has to stay
- * out until it joins again with an empty data directory.
- */
+/** Removes a member with short timeouts, while the disks are slow or one disk hangs. The member must stay removed until it rejoins with an empty data directory. */
 final class RemovalOperation implements Operation {
   private static final int ATTEMPTS = 40;
 
@@ -36,7 +33,7 @@ final class RemovalOperation implements Operation {
     return isAtOnce ? "removal from all groups" : "removal";
   }
 
-  /** The manual has the operator retire a storage node first, which takes a spare one. */
+  /** A storage node must be retired before its removal, which requires a spare node. */
   @Override
   public boolean fits(Mix mix) {
     return !mix.hasPlacement() || mix.hasSpareStorageNode();
@@ -79,7 +76,7 @@ final class RemovalOperation implements Operation {
     run.deployment.rejoin(node, asked);
   }
 
-  /** Beside a witness the last two full members cannot be removed. */
+  /** A group with a witness must keep two full members. */
   static List<Node> removable(Run run) {
     boolean hasWitness = run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS;
     return run.deployment.members().stream()

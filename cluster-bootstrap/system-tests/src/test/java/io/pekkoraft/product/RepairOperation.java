@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The operator recovers, restores or empties one partition of the journal with {@code --group}. All
- * other groups must keep their data, and the old copies of the partition must give way.
- */
+/** The operator recovers, restores or empties one partition of the journal with {@code --group}. All other groups must keep their data, and the partition's old replicas must switch to the repaired group. */
 final class RepairOperation implements Operation {
 
   @Override
@@ -47,7 +44,7 @@ final class RepairOperation implements Operation {
     startAll(run, partition, first, replaced);
   }
 
-  /** The node itself if it has a copy of the partition, and otherwise any that has one. */
+  /** Returns the given node if it hosts the partition, and otherwise a random node that does. */
   private static Node holder(Run run, Group partition, Node node) {
     return node.process().hosts(partition)
         ? node
@@ -104,7 +101,7 @@ final class RepairOperation implements Operation {
     beginEra(run, partition, Map.of(), List.of(), Origin.UNKNOWN);
   }
 
-  /** The partition keeps its share of these events and states, and the others keep everything. */
+  /** The repaired partition must keep the given events and states, and all other partitions everything. */
   private static void beginEra(
       Run run, Group partition, Map<String, Written> events, List<Revision> states, Origin origin) {
     Map<String, Written> keptEvents = run.journal.inPartitions(events, partition::equals);
@@ -118,7 +115,7 @@ final class RepairOperation implements Operation {
     run.states.beginEra(keptStates);
   }
 
-  /** The old copies could confirm writes until they hear of the repair, so nobody uses them. */
+  /** Holds back all requests until the old replicas, which could still confirm writes, learn of the repair. */
   private static void startAll(Run run, Group partition, Node first, long replaced) {
     List<Node> members = run.deployment.members();
     List<Node> others = members.stream().filter(node -> node != first).toList();

@@ -3,10 +3,7 @@ package io.pekkoraft.product;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * The groups are recovered from one member. While that one is down, the members that it has
- * replaced come back with their majority. The remote client outlives all of it.
- */
+/** Recovers the groups from one member and stops it. The replaced members, still a majority of the old groups, then restart. A remote client runs throughout, and must not return to the old groups. */
 final class ReplacedMembersOperation implements Operation {
   @Override
   public String name() {
@@ -31,7 +28,7 @@ final class ReplacedMembersOperation implements Operation {
     Node first = run.any(run.deployment.full());
     Node client = run.deployment.select(node -> node.kind == Node.Kind.CLIENT).get(0);
     if (!client.listed.contains(first)) {
-      run.elapse(2_500); // it asks for the members every 2 s, and has to find this one alone
+      run.elapse(2_500); // The client must learn of the survivor, and polls the members every 2 s.
     }
     if (!RecoveryOperation.recoverOffline(run, List.of(first), plan -> {})) {
       return;

@@ -15,18 +15,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Commands and reads of the typed API, through one handle for the whole life of each process.
+ * Sends commands and reads through the typed API, with one handle per process.
  *
- * <p>The state is a hash of all commands so far, so each reply shows the whole sequence that led to
- * it. No command may be in that sequence twice, all replies must lie on one sequence, and each must
- * include what any process had seen when its request began.
+ * <p>The state is a hash of all commands so far, so each reply identifies a sequence of commands. All replies must belong to one sequence without duplicates. Each reply must include everything that any process had seen when the request began.
  *
- * <p>In half of the runs, the state often has a set whose order its serializer loses. Members must
- * report that in no other run, and must never find that their results differ.
+ * <p>In half of the runs, the state often contains an ordered set that the serializer reads back unordered. Members may warn of this only in those runs, and must never report diverging results.
  *
- * <p>In a third of the runs, most commands that are sent during faults leave a state that cannot be
- * written, and any other command repairs it. Members must name the serializer's error in no other
- * run, and their reports must end after the repair.
+ * <p>In a third of the runs, most commands sent during faults make the state unserializable, until a normal command repairs it. Members may report the serializer's error only in those runs, and must clear the report after the repair.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
@@ -39,7 +34,7 @@ final class ReplicatedWorkload implements Workload {
   private final History history;
   private final boolean spoils;
 
-  /** This group's sequence in each era of the ledger. Only what clients have seen is in it. */
+  /** The states of this group that clients have seen, for each era of the ledger. */
   private final IdentityHashMap<Era, Era> eras = new IdentityHashMap<>();
 
   ReplicatedWorkload(Run run) {
@@ -48,7 +43,7 @@ final class ReplicatedWorkload implements Workload {
     this.spoils = run.mix.stream("unwritable state").nextInt(3) == 0;
   }
 
-  /** A command is its id. */
+  /** A command consists only of its id. */
   static ReplicatedValue<Long, Chain> definition(Run run) {
     History history = run.replicatedHistory;
     boolean isLossy = isLossy(run);
@@ -108,7 +103,7 @@ final class ReplicatedWorkload implements Workload {
         .toList();
   }
 
-  /** What was known when a request began. */
+  /** The time, era and newest confirmed state at the start of a request. */
   private record Start(long nanos, Era era, State seen) {}
 
   private Start begin() {
@@ -143,7 +138,7 @@ final class ReplicatedWorkload implements Workload {
   }
 
   /**
-   * @param start of the first attempt, because every attempt gets the first reply
+   * @param start the start of the first attempt, because every attempt gets the first reply
    */
   private void askOnce(AppProcess process, Start start, long command, int attempt) {
     Runnable retry =

@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The operator goes back to single files, or to a set of the schedule or of {@code raft backup},
- * perhaps after a try on another machine.
- */
+/** Restores the groups from single backup files, a scheduled backup set, or a set from {@code raft backup}. Sometimes a trial restore on another machine comes first. */
 final class RestoreOperation implements Operation {
 
   @Override
@@ -34,7 +31,7 @@ final class RestoreOperation implements Operation {
   }
 
   /**
-   * @param meanwhile happens between the backup and the restore
+   * @param meanwhile runs between the backup and the restore
    */
   static void restoreAfter(Run run, Runnable meanwhile) throws IOException {
     boolean isScheduled = hasOwnSchedule(run) && run.chance(0.7);
@@ -73,10 +70,10 @@ final class RestoreOperation implements Operation {
     NewGroup.begin(run, first, stray);
   }
 
-  /** Whether the schedule has a backup of each group, and no other group has been there. */
+  /** Returns whether the scheduled backups cover every group and can be restored unambiguously. */
   private static boolean hasOwnSchedule(Run run) throws IOException {
-    // With wrong clocks, the backups of an earlier era can look newer. The restore then refuses to
-    // choose, and has the operator name the files.
+    // With skewed clocks, backups of an earlier era can look newer. The restore then requires
+    // the operator to name the files.
     if (run.journal.era() > 0 && EntityWorkload.setsClocksWrong(run)) {
       return false;
     }
@@ -85,7 +82,7 @@ final class RestoreOperation implements Operation {
     }
     List<BackupSet> sets = BackupSets.in(run.files.schedule).finished();
     if (!sets.isEmpty()) {
-      // After an incomplete set of a later era, the restore has the operator name the set.
+      // If a later era's set is incomplete, the restore requires the operator to name a set.
       return sets.get(0).isComplete()
           && run.mix.groupsAndPartitions().stream()
               .allMatch(group -> sets.get(0).groups().containsKey(group.id));

@@ -4,7 +4,7 @@ import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
 import java.time.Duration;
 
-/** The operator retires a storage node, and reinstates the previous one. Faults meet the moves. */
+/** Retires a storage node, reinstates any previously retired one, and injects faults while replicas move. */
 final class RetirementOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

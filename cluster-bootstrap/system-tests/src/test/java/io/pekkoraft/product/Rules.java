@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Which features depend on each other, and which exclude each other. All others combine freely. */
+/** The dependencies and exclusions between features. All other combinations are valid. */
 final class Rules {
-  /** Each key is a part or a use of its value, and is drawn only together with it. */
+  /** Maps a feature to the feature that it requires. */
   private static final Map<String, String> NEEDS = new HashMap<>();
 
   static {
@@ -55,7 +55,7 @@ final class Rules {
     return Stream.iterate(feature, one -> one != null, NEEDS::get);
   }
 
-  /** Says why a run with these features cannot have this one. It is empty if the run can. */
+  /** Returns the reason why the feature cannot be combined with the others, or empty if it can. */
   static Optional<String> objection(String feature, Collection<String> features) {
     for (String needed : withNeeds(feature).toList()) {
       if (!features.contains(needed)) {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The run of one {@link Mix}, and what its parts share. All of it happens on one thread. */
+/** Executes one {@link Mix} on a single thread, and holds the state shared by its workloads and operations. */
 final class Run {
   final Mix mix;
   final VirtualWorld world;
@@ -37,20 +37,20 @@ final class Run {
   final JournalOperator operator = new JournalOperator(this);
   final List<Workload> workloads = new ArrayList<>();
 
-  /** What operations want to have checked at the end of each later round. */
+  /** Checks that operations have registered to run at the end of every later round. */
   final List<Runnable> checksAtRest = new ArrayList<>();
 
-  /** The typed commands that leave a state which cannot be written. */
+  /** The typed commands that make the state unserializable. */
   final Set<Long> spoilingCommands = new HashSet<>();
 
-  /** Whether faults strike at present. No operation is under way then. */
+  /** Whether the round is in its fault phase, which follows its operation. */
   boolean isStormy;
 
   /**
-   * @param violated the name of the invariant; null if the run has passed
-   * @param report what went wrong, the story, and how to replay it
-   * @param exercised the features that have had an effect; empty if the run has failed
-   * @param hash equal in two runs that did the same
+   * @param violated the name of the violated invariant, or null if the run passed
+   * @param report the failure, the timeline of the run, and the command to replay it
+   * @param exercised the features that had an effect; empty if the run failed
+   * @param hash a hash of the trace, equal for identical runs
    */
   record Result(
       long seed,
@@ -94,7 +94,7 @@ final class Run {
         return run.result(null, "passed");
       } catch (InvariantViolation violation) {
         return run.result(violation.invariant(), withoutTrace(violation));
-      } catch (UserError escaped) { // it has left an actor, and Pekko would end the JVM
+      } catch (UserError escaped) { // Pekko would exit the JVM if this escaped from an actor.
         return run.result(Invariant.USER_CODE_IS_CONTAINED.title, escaped + " was not caught");
       } catch (AssertionError | IOException | RuntimeException thrown) {
         List<StackTraceElement> stack = Stream.of(thrown.getStackTrace()).limit(12).toList();
@@ -134,7 +134,7 @@ final class Run {
     EvenLeaders.check(this);
     idle.check();
     checksAtRest.forEach(Runnable::run);
-    world.check(); // after the last round, no time passes that would report a violation
+    world.check(); // Violations otherwise surface only when time advances.
   }
 
   private static String withoutTrace(Throwable failure) {
@@ -158,28 +158,26 @@ final class Run {
         mix.seed, violated, report, story.counts(), exercised, world.steps(), world.traceHash());
   }
 
-  // --- invariants
 
-  /** Ends the run unless it holds. Safe to call in an actor or a callback: it does not throw. */
+  /** Records a violation if the condition is false. Does not throw, so it is safe in actors and callbacks. */
   void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {
     if (!holds) {
       world.violation(invariant.title, otherwise.get());
     }
   }
 
-  /** For the test's own thread: ends the run at once. */
+  /** Fails the run immediately by throwing. Not for use in actors or callbacks. */
   void fail(Invariant invariant, String what) {
     world.violation(invariant.title, what);
     world.check();
   }
 
-  // --- time
 
   long now() {
     return world.nowNanos();
   }
 
-  /** What the operator's clock shows. */
+  /** Returns the wall-clock time on the operator's machine. */
   Instant timeOfDay() {
     return Instant.parse("2026-01-01T00:00:00Z").plusNanos(now());
   }
@@ -188,12 +186,11 @@ final class Run {
     world.elapse(Duration.ofMillis(millis));
   }
 
-  /** Lets time pass until the condition holds, and returns false if it does not in time. */
+  /** Advances virtual time until the condition holds. Returns false on timeout. */
   boolean await(long millis, BooleanSupplier condition) {
     return world.await(condition, Duration.ofMillis(millis));
   }
 
-  // --- chance
 
   boolean chance(double probability) {
     return random.nextDouble() < probability;
@@ -203,7 +200,7 @@ final class Run {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Called by user code: in some mixes it throws now and then. */
+  /** Simulates faulty user code by throwing occasionally, if {@code THROWING_CODE} is enabled. */
   void maybeThrow() {
     if (mix.has(Mix.Feature.THROWING_CODE) && chance(0.1)) {
       throwNow();
@@ -217,7 +214,7 @@ final class Run {
         chance(0.8) ? new IOException("of user code") : new UserError());
   }
 
-  @SuppressWarnings("unchecked") // the point of it
+  @SuppressWarnings("unchecked") // The erased cast hides the checked exception from the compiler.
   private static <T extends Throwable> void undeclared(Throwable checked) throws T {
     throw (T) checked;
   }

@@ -43,7 +43,7 @@ final class SecondFormationOperation implements Operation {
     }
   }
 
-  /** The client's journal refuses the empty group, and tells the operator to restart it. */
+  /** The client rejects the new, empty journal until the operator restarts its process. */
   private static void restart(Run run, Node client) {
     AppProcess process = client.process();
     long formed = run.now();

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks that, once nothing is wrong any more, every workload is served in every process. */
+/** The liveness check: after the faults end, every workload must make progress in every process. */
 final class Service {
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
-  /** Further time for the moves of partitions, once all else is served. */
+  /** Extra time for moving partitions, if nothing else is pending. */
   private static final long MOVES_NANOS = Duration.ofSeconds(60).toNanos();
 
   private final Run run;
@@ -22,7 +22,7 @@ final class Service {
     this.run = run;
   }
 
-  /** Lets time pass until all is served, and the members are as the operator wants them. */
+  /** Advances time until all workloads make progress and all groups have the intended members. */
   void await() {
     checkBegan = run.now();
     while (true) {
@@ -53,7 +53,7 @@ final class Service {
     run.story.tell("all is served; " + run.deployment.leader(Group.LEDGER) + " leads the ledger");
   }
 
-  /** Lets time pass until all is served in one process, while others may be down. */
+  /** Advances time until all workloads make progress on one node. Other nodes may be down. */
   void awaitAt(Node node) {
     checkBegan = run.now();
     run.require(
@@ -70,7 +70,7 @@ final class Service {
     return missing;
   }
 
-  /** The manual has the operator restart a member that has refused its store. */
+  /** Restarts a member with an empty store if it has rejected its old one, as the manual instructs. */
   private void supervise(Node node) {
     AppProcess process = node.process();
     if (node.kind == Node.Kind.CLIENT || !node.store.mayBeRefused()) {
@@ -91,7 +91,7 @@ final class Service {
     }
   }
 
-  /** A node keeps its second group of a partition that it is no member of, and asks for help. */
+  /** Wipes and rejoins a node whose health asks for it. A node cannot discard an accidentally formed copy of a partition if it is not a member of the real one. */
   private void rejoinIfAsked(Node node) {
     AppProcess process = node.process();
     RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());
@@ -104,7 +104,7 @@ final class Service {
     }
   }
 
-  /** When the present check began; negative if there is none. */
+  /** Returns the start time of the check in progress, or a negative value if there is none. */
   long checkBegan() {
     return checkBegan;
   }
@@ -113,7 +113,7 @@ final class Service {
     isDisturbed = true;
   }
 
-  /** Whether a fault has struck, or a process was stopped, since all was last served. */
+  /** Returns whether a fault or a process stop has occurred since the last successful check. */
   boolean isDisturbed() {
     return isDisturbed;
   }

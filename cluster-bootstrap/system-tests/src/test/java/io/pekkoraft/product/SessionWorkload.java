@@ -8,10 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Commands in sessions. When a session is over, another one is opened.
+ * Proposes commands through sessions, and replaces each session that ends.
  *
- * @param kind what each process has to be served
- * @param sessions of each process, which it uses in turn
+ * @param kind the name under which successful requests are reported
+ * @param sessions the number of sessions per process, which are used in turn
  */
 record SessionWorkload(Run run, String kind, int sessions) implements Workload {
 
@@ -19,7 +19,7 @@ record SessionWorkload(Run run, String kind, int sessions) implements Workload {
     return new SessionWorkload(run, "a command of a session", 1);
   }
 
-  /** Like a pool of connections: all are opened at the start, and each is idle most of the time. */
+  /** Uses sessions like a connection pool: all are opened at the start, and each is mostly idle. */
   static Workload pool(Run run) {
     return new SessionWorkload(run, "a command of a pooled session", 12);
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.product;
 
-/** What a sweep has to reach, beside every entry of the {@link Catalog}, to be worth its time. */
+/** Coverage goals. A large sweep must reach each of these, and use every {@link Catalog} entry. */
 enum Situation {
   INDETERMINATE_ANSWER,
   SESSION_ENDED,
@@ -59,7 +59,7 @@ enum Situation {
   SERVED_BY_TWO_RELEASES,
   JOURNAL_UPGRADED,
   NODE_DOWNED,
-  /** A Cluster node was removed while its singleton still worked. */
+  /** A Cluster node was removed while its singleton was still busy. */
   BUSY_NODE_LEFT,
   FELL_ASLEEP,
   FAULT_IN_SLEEP,

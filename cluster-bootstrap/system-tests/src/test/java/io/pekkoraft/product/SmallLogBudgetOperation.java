@@ -1,8 +1,6 @@
 package io.pekkoraft.product;
 
-/**
- * The members restart one by one, each with another small budget for the logs of all its groups.
- */
+/** Restarts the members one by one, each with a small random limit on the total size of its logs. */
 final class SmallLogBudgetOperation implements Operation {
 
   @Override

@@ -26,8 +26,8 @@ final class StateHistory {
   }
 
   /**
-   * @param base the state that its writer had
-   * @param era in which its writer started
+   * @param base the writer's state before the update
+   * @param era the era in which the writer started
    */
   private record Update(Revision base, int era, long beganNanos) {}
 
@@ -36,10 +36,10 @@ final class StateHistory {
   private final Map<String, Long> highestTried = new HashMap<>();
   private final Set<Revision> triedTombstones = new HashSet<>();
 
-  /** Only a recovery stores a state again, and only after a deletion has failed. */
+  /** Attempted deletions that a recovery followed. After a failed deletion, a recovery may rewrite the state. */
   private final Set<Revision> triedBeforeARecovery = new HashSet<>();
 
-  /** A recovery that is never reported stays open, because its writes can arrive at any time. */
+  /** Pending recoveries by id. An unreported one stays pending, since its writes may still arrive. */
   private final Map<String, Integer> openRecoveries = new HashMap<>();
 
   /** The revisions of each id that were confirmed, recovered or delivered in this era. */
@@ -49,7 +49,7 @@ final class StateHistory {
     this.run = run;
   }
 
-  /** Another group takes the place of the present one, and has at least these revisions. */
+  /** Records that the journal was replaced by one that must contain at least the given revisions. */
   void beginEra(List<Revision> kept) {
     stored.clear();
     kept.forEach(this::add);
@@ -70,7 +70,7 @@ final class StateHistory {
     return new Revision(base.id, base.revision + 1, updates.size() - 1);
   }
 
-  /** An entity tries to delete this state. */
+  /** Records an attempt to delete this state. */
   void noteDeletion(Revision base) {
     triedTombstones.add(new Revision(base.id, base.revision + 1, EMPTY));
     noteChange(base);
@@ -101,7 +101,7 @@ final class StateHistory {
         || tried.contains(new Revision(id, revision + 1, EMPTY));
   }
 
-  /** When the update began, or -1 for a deletion. */
+  /** Returns the start time of the update, or -1 for a deletion. */
   long beganNanos(Revision state) {
     return state.value == EMPTY ? -1 : update(state).beganNanos;
   }
@@ -110,18 +110,14 @@ final class StateHistory {
     return updates.get(Math.toIntExact(state.value));
   }
 
-  /**
-   * The journal has confirmed, recovered or delivered this state in the present era. So it has also
-   * stored the state that the update was based on. The exception is a writer from an earlier era,
-   * because a state is protected by its revision alone.
-   */
+  /** Records a state that the journal has confirmed, recovered or delivered in the current era. This implies that the update's base state was stored too, unless the writer started in an earlier era: the journal checks only the revision number, so it cannot detect such a writer. */
   void saw(Revision state) {
     Revision next = state;
     while (add(next) && next.value != EMPTY) {
       Update update = update(next);
       if (update.base.revision + 1 < next.revision
           && mayBeStoredAgain(next.id, next.revision - 1)) {
-        // After a failed deletion the journal stores a state again, which must not change it.
+        // After a failed deletion, the journal may store the same value under a new revision.
         next = new Revision(next.id, next.revision - 1, next.value);
         continue;
       }

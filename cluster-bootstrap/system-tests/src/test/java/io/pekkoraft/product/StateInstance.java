@@ -15,7 +15,7 @@ import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.persistence.typed.state.javadsl.SignalHandler;
 
-/** One life of a {@code DurableStateBehavior}, which reports to the {@link StateHistory}. */
+/** One instance of a {@code DurableStateBehavior}, which reports to the {@link StateHistory}. */
 final class StateInstance {
 
   static final String TYPE = "Profile";
@@ -33,7 +33,7 @@ final class StateInstance {
   private final String id;
   private final LongConsumer onConfirmed;
 
-  // What was known at its start.
+  // The history at the time when this instance started.
   private final int era;
   private final Revision before;
 
@@ -47,7 +47,7 @@ final class StateInstance {
   /**
    * Starts the entity.
    *
-   * @param onConfirmed is told when each confirmed update began
+   * @param onConfirmed receives the start time of each confirmed update
    */
   StateInstance(Run run, AppProcess process, String id, LongConsumer onConfirmed) {
     this.run = run;
@@ -81,7 +81,7 @@ final class StateInstance {
 
   private void beginStep(String what, Order order) {
     step = new CompletableFuture<>();
-    // A request waits for the deletion before it.
+    // A request may have to wait for a preceding deletion.
     Duration limit = EntityWorkload.requestTimeout(run.mix).multipliedBy(2);
     process.request(what + " of " + id, limit, step, ended -> {});
     entity.tell(order);

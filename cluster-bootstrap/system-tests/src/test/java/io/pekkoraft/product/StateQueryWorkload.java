@@ -25,11 +25,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Each node builds a read model from the states of {@link StateWorkload}. It runs one query after
- * another, live or current, by tag or by slices, and each from the offset of the last change. A
- * read model outlives its process. It is rebuilt in a new era, and now and then without a reason.
- */
+/** Each node builds a read model from the states of {@link StateWorkload}. It runs live or current queries in sequence, by tag or by slices, each from the offset of the last change. A read model survives restarts. It is rebuilt in each new {@link Era}, and occasionally at random. */
 final class StateQueryWorkload implements Workload {
   private static final String KIND = "the query of state changes";
   private static final int LAST_SLICE = 1023;
@@ -136,12 +132,12 @@ final class StateQueryWorkload implements Workload {
       killSwitch.shutdown();
     }
 
-    private boolean counts() {
+    private boolean isActive() {
       return !hasEnded && process.isAlive() && model.era == run.journal.era();
     }
 
     private void handle(DurableStateChange<Long> change) {
-      if (!counts()) {
+      if (!isActive()) {
         return;
       }
       Revision state = revisionOf(change);
@@ -151,7 +147,7 @@ final class StateQueryWorkload implements Workload {
       model.revisions.put(state.id(), state.revision());
       model.offset = change.offset();
       if (isLive && history.beganNanos(state) > beganNanos) {
-        // Only within a partition do the stamps follow the order of the writes.
+        // Changes are delivered in write order only within a partition.
         requireStoredStates(
             other -> run.mix.partitionOf(other.id()) == run.mix.partitionOf(state.id()));
         process.served(KIND, history.beganNanos(state));
@@ -159,7 +155,7 @@ final class StateQueryWorkload implements Workload {
     }
 
     private void ended(@Nullable Throwable failure) {
-      if (counts()) {
+      if (isActive()) {
         require(failure == null && !isLive, "has ended with " + failure);
         requireStoredStates(any -> true);
       }

@@ -11,10 +11,10 @@ final class StoredLedger extends Ledger implements DurableState {
     private State state = State.EMPTY;
     private byte @Nullable [] place;
 
-    /** Left over from a group that was replaced: its member may refuse to run with it. */
+    /** Whether the store belongs to a replaced group, in which case the member may reject it. */
     boolean isForeign;
 
-    /** Has a state of this group, but its member may refuse it because the log begins later. */
+    /** Whether the log may begin after the store's last entry, in which case the member rejects it. */
     boolean mayBeTooOld;
 
     boolean mayBeRefused() {
@@ -27,7 +27,7 @@ final class StoredLedger extends Ledger implements DurableState {
     }
   }
 
-  /** Above the size from which members keep their log for an absent one. */
+  /** A state size large enough for members to retain their log for an absent member. */
   private static final long LARGE_BYTES = 33 << 20;
 
   private final Store store;

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A few overlapping faults, each at another process. */
+/** Injects up to three overlapping faults, each on a different node. */
 final class Storm {
   private final Run run;
   private final Set<Node> struck = new HashSet<>();
@@ -47,7 +47,7 @@ final class Storm {
         });
   }
 
-  /** Shorter than an election timeout, longer than that, or longer than a session lives. */
+  /** Returns a duration in ms: below the election timeout, around or above it, or above a session's time to live. */
   private int duration() {
     double kind = run.random.nextDouble();
     if (kind < 0.35) {

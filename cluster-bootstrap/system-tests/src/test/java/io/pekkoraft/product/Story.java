@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What happened in a run: lines for the report of a failure, and counts for the coverage. */
+/** The timeline of a run for failure reports, and its event counts for coverage. */
 final class Story {
   private final VirtualWorld world;
   private final List<String> lines = new ArrayList<>();

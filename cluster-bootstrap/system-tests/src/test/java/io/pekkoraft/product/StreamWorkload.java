@@ -50,7 +50,7 @@ record StreamWorkload(Run run) implements Workload {
     private long value;
     private long epoch;
 
-    /** The value that an addition of this process has made, and when that addition began. */
+    /** The result of one of this process's increments, which the stream must reach. */
     private long target = Long.MAX_VALUE;
 
     private long targetBegan = -1;

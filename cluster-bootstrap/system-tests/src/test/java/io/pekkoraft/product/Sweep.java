@@ -12,9 +12,9 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
-/** Runs seeds, also after one has failed, and sums up what they found. */
+/** Runs many seeds, continuing after failures, and aggregates the results. */
 final class Sweep {
-  /** About twice as many as it takes to cover all pairs from nothing. */
+  /** About twice the number of seeds needed to cover all pairs of features from scratch. */
   private static final int MOST_FURTHER_SEEDS = 50;
 
   private final Map<String, List<Long>> failedSeeds = new TreeMap<>();

@@ -4,11 +4,7 @@ import io.pekkoraft.log.GroupIdentity;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/**
- * A member's machine is replaced, and starts on an empty disk before its network works. If it lists
- * only itself it forms a second group, which has to end when the first one is heard. Until then it
- * gets no requests, because the manual says that they would be lost.
- */
+/** Restarts a member on an empty disk while it is isolated. If the node lists only itself, it forms a second group, which it must abandon once it reaches the original group. The node gets no requests until then, because the manual warns that such writes are lost. */
 final class UnreachableReplacementOperation implements Operation {
   private static final int LIMIT_MILLIS = 25_000;
 

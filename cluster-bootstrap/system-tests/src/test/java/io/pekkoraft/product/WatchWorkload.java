@@ -11,10 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Each process watches two counters that grow by one: a busy one, and one that changes only during
- * a service check. A watcher has to see every value, or be told that its watch has ended.
- */
+/** Each process watches two counters: a busy one, and one that is incremented only during a {@link Service} check. A watcher must see every value, or be notified that its watch has ended. */
 final class WatchWorkload implements Workload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -30,7 +27,7 @@ final class WatchWorkload implements Workload {
   private static final class Counter {
     private final String name;
 
-    /** The first value that an addition has made which began during the present service check. */
+    /** The result of the first increment in the current service check. All watchers must reach it. */
     private long target;
 
     private long targetBegan = -1;

@@ -9,10 +9,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * All processes compete for one lock with {@code withLock} and {@code tryAcquireWithin}. An outcome
- * must say truly whether the work has run, and whether it had the lock to its end.
- */
+/** All processes compete for one lock with {@code withLock} and {@code tryAcquireWithin}. Each outcome must report correctly whether the work ran, and whether the lock was held until it finished. */
 final class WithLockWorkload implements Workload {
   private static final String KIND = "work under a lock";
   private static final int WORK_MILLIS = 150;
@@ -109,7 +106,7 @@ final class WithLockWorkload implements Workload {
               "withLock gave %s; started: %s, threw: %s, held at the end: %s"
                   .formatted(outcome, hasStarted, hasThrown, wasHeldAtTheEnd));
       if (wasHeldAtTheEnd) {
-        // The call ends only with the release, which may wait for a group that is gone.
+        // Report the time of the grant: the call also awaits the release, which may be much later.
         process.served(KIND, grantedNanos);
       }
       askLater(process);

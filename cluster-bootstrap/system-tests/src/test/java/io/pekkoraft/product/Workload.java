@@ -3,14 +3,14 @@ package io.pekkoraft.product;
 import java.util.List;
 import java.util.function.Function;
 
-/** A use of the product that goes on in every process for the whole run, and checks its answers. */
+/** Sends requests from every process throughout a run, and checks the replies. */
 interface Workload {
 
   /**
    * An entry of the catalog.
    *
-   * @param share of the seeds that have it, among those that {@link Rules} allow to
-   * @param group that it needs
+   * @param share the probability that a seed enables the workload, if the {@link Rules} permit it
+   * @param group the group that the workload needs
    */
   record Kind(String name, double share, Group group, Function<Run, Workload> factory) {}
 
@@ -18,7 +18,7 @@ interface Workload {
   void start(AppProcess process);
 
   /**
-   * What has not been served yet, beside what the processes {@link AppProcess#expect}.
+   * Describes the progress that is still missing, other than requests registered with {@link AppProcess#expect}.
    *
    * @param since when the service check began, in virtual nanoseconds
    */

@@ -55,9 +55,9 @@ class OfferedSettingsTest {
       ConfigFactory.parseFile(
           Release.V0_1_0.baselines().resolveSibling("changed-defaults.conf").toFile());
 
-  /** Defaults of the first release that did harm. Each key is still there. */
+  /** Settings whose defaults in the first release were harmful. The keys must still exist. */
   private static final Set<String> CORRECTED =
-      Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // a long opening failed
+      Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // It failed slow starts.
 
   /** Limits that allow more than they did in the first release. */
   private static final Set<String> RAISED =
@@ -81,7 +81,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @EnumSource
-  void each_key_has_the_default_that_it_had(Release release) {
+  void each_key_keeps_its_default(Release release) {
     Config packaged = ConfigFactory.defaultReference();
     Config keys = read(release).withOnlyPath("pekko-raft");
     assertThat(keys.entrySet()).hasSizeGreaterThan(60);
@@ -92,7 +92,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releasesWithFullLists")
-  void each_included_file_sets_what_it_did(Release release) {
+  void each_include_file_keeps_its_settings(Release release) {
     Config includes = read(release).getConfig("includes");
     assertThat(includes.root()).hasSizeGreaterThan(3);
     for (String name : includes.root().keySet()) {
@@ -136,7 +136,7 @@ class OfferedSettingsTest {
   @ParameterizedTest
   @MethodSource("releases")
   void each_variable_sets_its_key(Release release) {
-    checkVariables(read(release), Environment::read); // the loader would open the files they name
+    checkVariables(read(release), Environment::read); // The full loader would open files.
   }
 
   private static void checkVariables(Config release, Function<Map<String, String>, Config> reader) {
@@ -165,7 +165,7 @@ class OfferedSettingsTest {
   }
 
   @Test
-  void the_variable_for_the_file_and_the_flag_name_it() {
+  void the_configuration_file_can_be_set_by_variable_or_by_flag() {
     assertThat(java(Main.class.getName()).variable("PEKKO_RAFT_CONFIG", "none.conf").run().output())
         .contains("none.conf does not exist");
     assertThat(java(Main.class.getName()).with("--config", "none.conf").run().output())
@@ -173,7 +173,7 @@ class OfferedSettingsTest {
   }
 
   @Test
-  void each_command_explains_itself_without_building_anything() throws IOException {
+  void each_script_prints_its_usage_without_a_build() throws IOException {
     try (Stream<Path> commands = Files.list(Checkout.file("bin"))) {
       for (Path command : commands.toList()) {
         String name = command.getFileName().toString();
@@ -191,7 +191,7 @@ class OfferedSettingsTest {
     }
   }
 
-  /** The help of raft comes from the program, which the script would have to build. */
+  /** Calls the raft tool directly, because its script would have to build it to print the help. */
   private static String help(String command) {
     return command.equals("raft")
         ? raft("--help")
@@ -231,7 +231,7 @@ class OfferedSettingsTest {
         .allMatch(flag -> script.contains(flag + ") "));
   }
 
-  /** It complains of the missing directory, so it has understood the command line. */
+  /** An error about the missing directory proves that the command line was parsed. */
   @ParameterizedTest
   @MethodSource("releases")
   void the_raft_tool_takes_its_commands(Release release) {

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** What operators read of many groups. {@code -Draft.groups=1000} runs it at full size. */
+/** Tests the logging, status page, health and metrics of many groups. {@code -Draft.groups=1000} sets the full size. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ManyGroupsOutputTest {
   private static final int GROUPS = Integer.getInteger("raft.groups", 40);
   private static final Duration PERIOD = Duration.ofSeconds(11);
 
-  /** The lines of a start, a crash and a shutdown. */
+  /** Returns the lines logged during a start, a crash and a shutdown. */
   private static List<String> logOf(int count, String config) {
     Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -57,7 +57,7 @@ class ManyGroupsOutputTest {
   }
 
   @Test
-  void the_log_does_not_grow_with_the_number_of_groups() {
+  void the_logging_output_does_not_grow_with_the_number_of_groups() {
     List<String> lines = logOf(GROUPS, "pekko-raft.max-logged-groups = 1");
     assertThat(lines)
         .hasSizeLessThan(100)
@@ -71,7 +71,7 @@ class ManyGroupsOutputTest {
   }
 
   @Test
-  void a_page_that_follows_the_groups_shows_those_of_the_library_too() {
+  void a_status_page_for_all_groups_includes_the_built_in_groups() {
     String config =
         """
         include classpath("pekko-raft-journal.conf")

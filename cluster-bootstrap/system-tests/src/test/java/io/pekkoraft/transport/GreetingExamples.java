@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** By these two processes find each other and agree on a version. */
+/** Examples of the messages with which two processes connect and negotiate a version. */
 public final class GreetingExamples {
   private static final String ONE = "pekko://shop@10.0.0.1:2551";
   private static final String OTHER = "pekko://shop@10.0.0.2:2551";
@@ -40,7 +40,7 @@ public final class GreetingExamples {
     return examples;
   }
 
-  /** Reads a greeting, and writes what it has said. */
+  /** Decodes and re-encodes a handshake frame. */
   public static byte[] again(byte[] greeting) {
     ByteBuffer frame = ByteBuffer.wrap(greeting);
     return switch (greeting[0]) {

@@ -1,4 +1,4 @@
-/** Examples of what connections carry beside messages. */
+/** Examples of the transport's control frames, for the wire compatibility test. */
 @NullMarked
 package io.pekkoraft.transport;
 

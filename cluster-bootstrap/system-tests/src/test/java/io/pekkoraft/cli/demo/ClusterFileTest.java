@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom a start of {@code bin/run-cluster} lists. */
+/** Tests the member list that {@code bin/run-cluster} writes at each start. */
 class ClusterFileTest {
   @TempDir Path data;
   private Path file;
@@ -28,13 +28,13 @@ class ClusterFileTest {
   }
 
   @Test
-  void a_group_that_is_yet_to_form_does_not_wait_for_a_node_that_joined_an_earlier_one()
+  void a_new_group_does_not_list_a_node_that_joined_an_earlier_group()
       throws IOException {
     ClusterFile.write(file, 3, 2551, 8081);
     assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c");
   }
 
-  /** Adds 40 nodes to a file, whose names begin as it is told. */
+  /** Adds 40 nodes to a cluster file. The arguments are the file and a prefix for the ids. */
   static final class Joining {
     private Joining() {}
 
@@ -61,7 +61,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void a_node_that_joined_stays_while_there_is_data_and_shares_no_port() throws IOException {
+  void a_joined_node_with_data_stays_listed_and_gets_its_own_ports() throws IOException {
     Files.writeString(Files.createDirectory(data.resolve("e")).resolve("IDENTITY"), "e");
     ClusterFile.write(file, 4, 3551, 9081);
     assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c", "d", "e");
@@ -76,7 +76,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void settings_that_were_added_outlast_a_start_and_a_node_that_joins() throws IOException {
+  void added_settings_survive_a_restart_and_a_join() throws IOException {
     String inside = "  http.token-file = ${HOME}/token\n";
     String behind = "pekko-raft.backup { every = 1 hour, directory = backups }\n";
     Files.writeString(file, Files.readString(file).replace("  ]\n", "  ]\n" + inside) + behind);
@@ -87,7 +87,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void members_in_another_layout_give_way_to_a_list_behind_them() throws IOException {
+  void a_member_list_in_a_custom_layout_is_overridden_by_an_appended_list() throws IOException {
     String own =
         "pekko-raft.node { cluster = mine, members = [ { id = a, host = 127.0.0.1, port = 1,"
             + " http-port = 9 } ] }";
@@ -103,7 +103,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void the_file_of_an_earlier_version_comes_to_allow_changes_of_members() throws IOException {
+  void a_file_from_an_earlier_version_is_updated_to_allow_membership_changes() throws IOException {
     String allowed = "  http.change-members = true\n";
     Files.writeString(file, Files.readString(file).replace(allowed, ""));
     ClusterFile.write(file, 3, 2551, 8081);
@@ -111,7 +111,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void who_asks_in_the_wrong_directory_is_told_that_there_may_be_another() {
+  void the_error_for_a_missing_file_suggests_naming_the_data_directory() {
     assertThatThrownBy(() -> ClusterFile.read(data.resolve("other").resolve(ClusterFile.NAME)))
         .hasMessageContaining("start the cluster first")
         .hasMessageContaining("or name the directory of its data");

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A group is backed up while it goes on, and another one begins with that. */
+/** Backs up a running group, and restores a new group from the backup. */
 @Tag("slow")
 class BackupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -58,7 +58,7 @@ class BackupTest {
     return PekkoRaft.get(systems.start(id, more)).start("counter", new Counter());
   }
 
-  /** Returns the index of the entry that had the effect. */
+  /** Proposes a command with a fixed idempotency key, and returns the index at which it took effect. */
   private static long once(RaftGroup group) {
     Outcome outcome =
         group
@@ -77,7 +77,7 @@ class BackupTest {
   }
 
   @Test
-  void a_new_group_goes_on_from_a_backup_and_members_of_the_old_one_cannot_enter_it()
+  void a_restored_group_continues_from_the_backup_and_rejects_old_members()
       throws Exception {
     Path file = directory.resolve("counter.backup");
     try (Systems systems = new Systems(directory, "a", "b")) {
@@ -128,7 +128,7 @@ class BackupTest {
   }
 
   @Test
-  void a_damaged_snapshot_is_written_again_for_a_backup_though_nothing_was_applied_since()
+  void a_backup_rewrites_a_damaged_snapshot_even_without_new_entries()
       throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       RaftGroup a = start(systems, "a", "");
@@ -154,7 +154,7 @@ class BackupTest {
   }
 
   @Test
-  void a_leader_whose_scheduled_backups_fail_is_not_well_until_one_is_written() throws Exception {
+  void a_leader_reports_failing_scheduled_backups_until_one_succeeds() throws Exception {
     Path backups = directory.resolve("backups");
     try (Systems systems = new Systems(directory, "a")) {
       String schedule = "pekko-raft.backup { every = 1 s, directory = \"%s\" }".formatted(backups);
@@ -179,7 +179,7 @@ class BackupTest {
   }
 
   @Test
-  void a_schedule_writes_and_deletes_and_the_newest_whole_backup_begins_a_group() throws Exception {
+  void a_schedule_rotates_backups_and_a_restore_uses_the_newest_intact_one() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     AtomicLong micros = new AtomicLong(TimeUnit.DAYS.toMicros(20_000));
     try (Systems systems = new Systems(directory, "a");
@@ -210,7 +210,7 @@ class BackupTest {
               "counter-20241004T020000Z.backup");
       assertThat(files(backups)).hasSize(2);
       Files.move(backups, directory.resolve("gone"));
-      schedule.look().toCompletableFuture().join(); // it is logged, and tried again
+      schedule.look().toCompletableFuture().join(); // The failure is logged and retried later.
       Files.move(directory.resolve("gone"), backups);
 
       BackedUpGroups.of(List.of(backups), why -> {})
@@ -252,7 +252,7 @@ class BackupTest {
   }
 
   @Test
-  void a_schedule_first_deletes_what_a_crash_has_left_and_tries_ever_less_often() throws Exception {
+  void a_schedule_deletes_partial_files_first_and_retries_with_backoff() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     Path left = Files.createFile(backups.resolve("counter-20241003T000000Z.backup.17.part"));
     AtomicLong minutes = new AtomicLong();
@@ -288,7 +288,7 @@ class BackupTest {
     assertThat(tried).containsExactly(0L, 1L, 3L, 7L, 15L, 25L, 35L);
   }
 
-  /** Lets a schedule that keeps two backups look once an hour, and returns what it said last. */
+  /** Runs an hourly schedule that keeps two backups. Returns its last report, empty on success. */
   private static String schedule(RaftGroup group, Path backups, int firstHour, int lastHour) {
     Systems.await("it leads", () -> group.leadership() != null);
     AtomicLong hours = new AtomicLong(firstHour);
@@ -351,7 +351,7 @@ class BackupTest {
       assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
           .contains("passed over: the backups from before", "bytes: " + all.get(3));
 
-      // The operator goes back to the first group, whose backups the later ones would outrank.
+      // The operator reverts to the first group. A restore would prefer the later group's backups.
       systems.kill("a");
       Files.move(systems.data("a"), directory.resolve("restored"));
       Files.move(directory.resolve("a.kept-1"), systems.data("a"));
@@ -371,7 +371,7 @@ class BackupTest {
   }
 
   @Test
-  void a_new_volume_is_empty_though_it_has_lost_and_found() throws Exception {
+  void a_volume_with_only_lost_and_found_counts_as_empty() throws Exception {
     Path file = backup();
     try (Systems others = new Systems(directory.resolve("others"), "a")) {
       Files.createDirectories(others.data("a").resolve("lost+found"));
@@ -381,7 +381,7 @@ class BackupTest {
   }
 
   @Test
-  void a_file_in_place_of_a_directory_is_named_and_the_other_way_round() throws Exception {
+  void a_file_given_as_a_directory_is_reported_and_vice_versa() throws Exception {
     Path file = backup();
     assertThat(restore(1, file, "--into", file, "--id", "b", "--replace"))
         .contains(file + " is a file: name a directory");
@@ -400,10 +400,10 @@ class BackupTest {
     assertThat(FormedGroups.in(into)).isNotEmpty().allMatch(between::isReplacedBy);
   }
 
-  /** Within one second the founder with the greater random number wins. */
+  /** If two restores happen in the same second, the one with the greater random number wins. */
   @ParameterizedTest
   @CsvSource({"1, 1", "0, 2000"})
-  void what_an_earlier_restore_has_left_gives_way_to_the_later_one(int seconds, long random)
+  void a_member_from_an_earlier_restore_stops_when_it_meets_a_later_restore(int seconds, long random)
       throws Exception {
     BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
     try (Systems systems = new Systems(directory.resolve("later"), "a", "c")) {
@@ -427,7 +427,7 @@ class BackupTest {
   }
 
   @Test
-  void a_ruined_directory_is_replaced_all_the_same() throws Exception {
+  void a_restore_can_replace_a_corrupt_directory() throws Exception {
     Path file = backup();
     Path into = directory.resolve("a");
     for (Path ofLog : files(into.resolve("journal"))) {
@@ -439,7 +439,7 @@ class BackupTest {
   }
 
   @Test
-  void a_wrong_name_of_a_cluster_leaves_nothing_in_the_way() throws Exception {
+  void a_restore_can_be_retried_after_an_invalid_cluster_name() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");
     assertThat(restore(2, file, "--into", into, "--id", "b", "--cluster", "my trial"))
@@ -448,7 +448,7 @@ class BackupTest {
   }
 
   @Test
-  void what_a_restore_has_left_unfinished_is_to_be_deleted_and_not_kept() throws Exception {
+  void the_error_for_an_unfinished_restore_says_to_delete_the_directory() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");
     DirectoryRewrite.Content full =
@@ -463,7 +463,7 @@ class BackupTest {
   }
 
   @Test
-  void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
+  void an_invalid_schedule_is_rejected_at_startup() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
     assertThat(BackupSchedule.Settings.of(ConfigFactory.parseString(wanted)).every())
         .isEqualTo(Duration.ofHours(1));

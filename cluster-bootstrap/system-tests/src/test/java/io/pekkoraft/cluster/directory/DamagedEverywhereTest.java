@@ -34,10 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * All members of a group are damaged, at random: each part of what they have stored on one of them.
- * Then nothing that was ever confirmed is lost. {@code -Draft.damage.seeds=1000} tries more.
- */
+/** Damages each piece of a group's stored data on one random member, and checks that a recovery loses no confirmed entry. {@code -Draft.damage.seeds=1000} runs more seeds. */
 @Tag("sweep")
 public class DamagedEverywhereTest {
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -47,7 +44,7 @@ public class DamagedEverywhereTest {
 
   private record Place(Path file, long offset) {}
 
-  /** Where each part stands, by its name and by member. */
+  /** The location of each piece of stored data, by name and member. */
   private static final class Parts {
     private final Map<String, Map<String, List<Place>>> places = new TreeMap<>();
 
@@ -94,7 +91,7 @@ public class DamagedEverywhereTest {
       }
     }
 
-    /** Changes a bit of each part, on one member. */
+    /** Flips a bit in each part, on one random member. */
     void damage(Random random) throws IOException {
       for (String part : places.keySet()) {
         damage(part, IDS.get(random.nextInt(IDS.size())));
@@ -111,7 +108,7 @@ public class DamagedEverywhereTest {
     }
   }
 
-  /** Entries by their index, as members do not number their batches alike. */
+  /** Collects the log's records. Entries are named by index, since batch numbers differ by member. */
   private record Events(Parts parts, Path data) implements LogInspection.Visitor {
     @Override
     public void batch(LogInspection.Batch batch) {
@@ -146,11 +143,10 @@ public class DamagedEverywhereTest {
     }
   }
 
-  /**
-   * Position and chain hash of the last entry of each group: equal, if all entries are.
-   *
-   * @param without so many of the last ones
-   */
+  /** Returns the index and chain hash of each group's last entry. Equal results imply equal logs.
+  *
+  * @param without the number of trailing entries to ignore
+  */
   public static Map<String, String> ends(Path data, int without) throws IOException {
     Map<String, String> ends = new TreeMap<>();
     PrintStream err = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
@@ -168,7 +164,7 @@ public class DamagedEverywhereTest {
   }
 
   /**
-   * @param damage as in "part: a b; other part: c"
+   * @param damage the parts and members, in the form "part: a b; other part: c"
    */
   private void damage(String damage) throws IOException {
     Parts parts = new Parts();
@@ -183,13 +179,13 @@ public class DamagedEverywhereTest {
     }
   }
 
-  private void goesOnWith(Map<String, String> sound) throws IOException {
+  private void assertRecoversTo(Map<String, String> intact) throws IOException {
     Path recovered = directory.resolve("recovered");
     try (LostMajority lost = look()) {
       lost.recoverInto(recovered, new Random(1)::nextLong);
     }
     assertThat(LostMajorityTest.verified(recovered)).isEmpty();
-    assertThat(ends(recovered, 1)).isEqualTo(sound);
+    assertThat(ends(recovered, 1)).isEqualTo(intact);
   }
 
   /** The snapshots of 'kv' end at 105 on a, 101 on b and 103 on c. */
@@ -203,31 +199,31 @@ public class DamagedEverywhereTest {
         "snapshot of kv: a c; descriptor of kv: b; kv, formation 1: b; kv, formation 2: b",
         "descriptor of kv: a b c"
       })
-  void a_lost_descriptor_takes_neither_the_log_nor_the_snapshot_with_it(String damage)
+  void the_log_and_the_snapshot_remain_usable_without_their_descriptor(String damage)
       throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
-    Map<String, String> sound = ends(directory.resolve("a"), 0);
+    Map<String, String> intact = ends(directory.resolve("a"), 0);
     damage(damage);
-    goesOnWith(sound);
+    assertRecoversTo(intact);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"identity: a", "descriptor of kv: a"})
-  void the_last_snapshot_counts_although_its_log_is_gone(String more) throws IOException {
+  void the_only_intact_snapshot_is_used_even_if_its_log_is_lost(String more) throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
-    Map<String, String> sound = ends(directory.resolve("a"), 0);
+    Map<String, String> intact = ends(directory.resolve("a"), 0);
     damage("snapshot of kv: b c; " + more);
     try (Stream<Path> files = Files.list(directory.resolve("a/journal"))) {
       files.filter(file -> file.toString().endsWith(".wal")).toList().forEach(Damage.EMPTIED::to);
     }
-    goesOnWith(sound);
+    assertRecoversTo(intact);
   }
 
   @Test
-  void the_last_snapshot_counts_also_of_a_member_that_once_came_back() throws IOException {
+  void the_only_intact_snapshot_is_used_even_if_its_member_was_readmitted() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
-    Map<String, String> sound = ends(a, 0);
+    Map<String, String> intact = ends(a, 0);
     damage("snapshot of kv: b c");
     try (DirectoryStorage files = DirectoryStorage.open(a)) {
       LocalNode member = IdentityFile.read(DurableText.read(files, DataDirectory.IDENTITY));
@@ -238,11 +234,11 @@ public class DamagedEverywhereTest {
     }
     Files.move(a.resolve("journal"), directory.resolve("lost journal"));
     Files.move(a.resolve("snapshot-descriptors"), directory.resolve("lost descriptors"));
-    goesOnWith(sound);
+    assertRecoversTo(intact);
   }
 
   @Test
-  void the_plan_names_what_is_lost_behind_an_entry_that_is_damaged_on_all() throws IOException {
+  void the_plan_reports_the_loss_when_an_entry_is_damaged_on_all_members() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     damage("kv, entry 107: a b c");
     try (LostMajority lost = look()) {
@@ -258,8 +254,8 @@ public class DamagedEverywhereTest {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path run = Files.createDirectory(directory.resolve("seed-" + seed));
       Release.V0_1_0.unpack("nodes.zip", run);
-      Map<String, String> sound = ends(run.resolve("a"), 0);
-      assertThat(sound).containsOnlyKeys("coordination", "kv", "stock");
+      Map<String, String> intact = ends(run.resolve("a"), 0);
+      assertThat(intact).containsOnlyKeys("coordination", "kv", "stock");
       Parts parts = new Parts();
       for (String id : IDS) {
         parts.findIn(run.resolve(id));
@@ -274,7 +270,7 @@ public class DamagedEverywhereTest {
         lost.recoverInto(recovered, random::nextLong);
       }
       assertThat(LostMajorityTest.verified(recovered)).as("seed %d", seed).isEmpty();
-      assertThat(ends(recovered, 1)).as("seed %d", seed).isEqualTo(sound);
+      assertThat(ends(recovered, 1)).as("seed %d", seed).isEqualTo(intact);
     }
   }
 }

@@ -39,7 +39,7 @@ class DataDirectoryTest {
   @TempDir Path temporary;
 
   @Test
-  void a_new_directory_is_the_owners_alone_and_keeps_its_incarnation() throws IOException {
+  void a_new_directory_has_owner_only_permissions_and_keeps_its_incarnation() throws IOException {
     Path path = temporary.resolve("parent/data");
     try (DataDirectory data = open(path, "a", 0xCAFE)) {
       assertThat(data.owner()).isEqualTo(new LocalNode("demo", NodeId.of("a"), 0xCAFE, false));
@@ -53,7 +53,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void the_part_of_a_group_is_new_only_once_even_if_the_mark_of_its_start_is_missing()
+  void a_group_directory_is_new_only_once_even_without_a_start_marker()
       throws IOException {
     try (DataDirectory data = open(temporary.resolve("data"), "a", 1)) {
       assertThat(data.group("counter").isNew()).isTrue();
@@ -61,9 +61,9 @@ class DataDirectoryTest {
     }
   }
 
-  /** Another provider may ignore case: the new group would find those files, and lose its own. */
+  /** With a case-insensitive provider, the new group would find the old files and lose its own. */
   @Test
-  void the_files_of_a_deleted_group_go_before_one_is_opened_whose_name_differs_only_in_case()
+  void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case()
       throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 1)) {
@@ -77,13 +77,13 @@ class DataDirectoryTest {
     }
   }
 
-  /** It would take the other group's snapshots for its own, or replace the record of a deletion. */
+  /** The new group would use the other group's snapshots, or overwrite its deletion marker. */
   @Test
-  void a_disk_that_ignores_case_takes_no_group_whose_name_differs_only_in_case()
+  void group_names_that_differ_only_in_case_are_rejected_on_a_case_insensitive_disk()
       throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 1)) {
-      if (!Files.exists(path.resolve("identity"))) { // as such a disk shows it
+      if (!Files.exists(path.resolve("identity"))) { // Imitates a case-insensitive disk.
         Files.createLink(path.resolve("identity"), path.resolve("IDENTITY"));
       }
       data.group("counter").markStarted();
@@ -99,7 +99,7 @@ class DataDirectoryTest {
 
   /** A deletion runs on a thread of its own, which may outlive the actor system. */
   @Test
-  void a_deletion_does_not_go_on_in_a_directory_that_has_another_owner_by_now() throws IOException {
+  void a_deletion_does_not_continue_after_the_directory_is_closed() throws IOException {
     Path path = temporary.resolve("data");
     DataDirectory ended = open(path, "a", 1);
     ended.group("counter").markStarted();
@@ -118,7 +118,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void another_owner_is_refused_by_name() throws IOException {
+  void a_different_node_id_or_cluster_name_is_rejected() throws IOException {
     Path path = temporary.resolve("data");
     open(path, "a", 1).close();
     refused(() -> open(path, "b", 2), "belongs to the node 'a', not 'b'");
@@ -150,7 +150,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_link_on_the_way_to_it_is_followed_and_it_is_still_one_directory() throws IOException {
+  void a_link_in_a_parent_path_is_followed_and_both_paths_share_the_lock() throws IOException {
     Path real = Files.createDirectory(temporary.resolve("real"));
     Path link = Files.createSymbolicLink(temporary.resolve("link"), real);
     try (DataDirectory data = open(link.resolve("deep/data"), "a", 1)) {
@@ -162,7 +162,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void dots_lead_where_they_seem_to_or_are_refused() throws IOException {
+  void dot_segments_are_normalized_but_rejected_after_a_link() throws IOException {
     Path elsewhere = Files.createDirectories(temporary.resolve("elsewhere/deep"));
     Path link = Files.createSymbolicLink(temporary.resolve("link"), elsewhere);
     refused(() -> open(link.resolve("../data"), "a", 1), "'..' behind a symbolic link, '" + link);
@@ -173,9 +173,9 @@ class DataDirectoryTest {
     }
   }
 
-  /** Root may do everything, so this needs another user: whose no system directory is. */
+  /** Skipped for root, which can write to every directory. */
   @Test
-  void a_directory_of_another_user_is_refused_by_the_owners_name() throws IOException {
+  void the_error_for_a_directory_of_another_user_names_the_owner() throws IOException {
     Path foreign = Path.of("/srv");
     assumeTrue(Files.isDirectory(foreign) && !Files.isWritable(foreign), "not root, and has /srv");
     refused(
@@ -194,7 +194,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_crash_before_the_identity_was_whole_is_forgotten() throws IOException {
+  void a_partly_written_identity_is_ignored() throws IOException {
     Path path = Files.createDirectory(temporary.resolve("data"));
     Files.writeString(path.resolve("IDENTITY.new"), "pekko-raft da");
     try (DataDirectory data = open(path, "a", 5)) {
@@ -203,7 +203,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void it_remembers_of_each_group_that_it_was_started() throws IOException {
+  void the_directory_records_which_groups_were_started() throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 5)) {
       assertThat(data.group("kv").wasStarted()).isFalse();
@@ -225,7 +225,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_that_begins_again_is_another_member_and_the_others_are_not() throws IOException {
+  void replacing_a_member_changes_the_incarnation_of_its_group_only() throws IOException {
     Path path = temporary.resolve("data");
     AtomicLong drawn = new AtomicLong(0x77_0000_0005L);
     GroupDirectory renewed;
@@ -272,7 +272,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_that_is_lost_again_and_again_waits_for_a_person() throws IOException {
+  void repeated_data_loss_in_a_group_requires_an_operator() throws IOException {
     Path path = temporary.resolve("data");
     AtomicLong drawn = new AtomicLong(5);
     try (DataDirectory data = open(path, () -> drawn.addAndGet(1L << 32))) {
@@ -308,7 +308,7 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @EnumSource
-  void without_its_identity_a_directory_is_known_by_its_log(Damage damage) throws IOException {
+  void the_log_identifies_a_directory_whose_identity_file_is_damaged(Damage damage) throws IOException {
     Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     damage.to(path.resolve("IDENTITY"));
@@ -323,7 +323,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void where_the_log_is_elsewhere_the_rest_of_the_identity_has_to_name_the_node()
+  void without_a_local_log_a_damaged_identity_file_must_still_name_the_node()
       throws IOException {
     Path path = temporary.resolve("data");
     open(path, "a", 1).close();
@@ -334,7 +334,7 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @CsvSource({"IDENTITY, data directory", "INCARNATIONS, incarnations"})
-  void a_file_of_a_newer_version_is_no_damage(String file, String what) throws IOException {
+  void a_file_in_a_newer_format_is_not_treated_as_damaged(String file, String what) throws IOException {
     Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     Files.writeString(
@@ -344,16 +344,16 @@ class DataDirectoryTest {
     assertThat(LostMajorityTest.contents(path)).isEqualTo(before);
   }
 
-  /** A process that was killed in between may have left a name that a power loss takes away. */
+  /** A killed process may leave an unsynced directory entry, which a power loss would remove. */
   @Test
-  void what_another_process_has_named_is_durable_before_it_is_relied_upon() throws IOException {
+  void a_directory_is_synced_before_files_of_an_earlier_process_are_used() throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 5)) {
       data.group("kv").markStarted();
     }
     List<Path> durable = new ArrayList<>();
-    StorageProvider noting = directory -> noting(FILES.open(directory), directory, durable);
-    try (DataDirectory data = DataDirectory.open(noting, path, "demo", NodeId.of("a"), () -> 6)) {
+    StorageProvider recordingSyncs = directory -> recordingSyncs(FILES.open(directory), directory, durable);
+    try (DataDirectory data = DataDirectory.open(recordingSyncs, path, "demo", NodeId.of("a"), () -> 6)) {
       assertThat(data.owner().incarnation()).isEqualTo(5);
       assertThat(durable).containsExactly(path);
       assertThat(data.group("kv").wasStarted()).isTrue();
@@ -381,7 +381,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** The same storage, but no deletion can be written to it while {@code fails} is true. */
+  /** Wraps the storage so that creating a deletion marker throws while {@code fails} is true. */
   private static Storage failingToMark(Storage files, AtomicBoolean fails) {
     return (Storage)
         Proxy.newProxyInstance(
@@ -397,8 +397,8 @@ class DataDirectoryTest {
             });
   }
 
-  /** The same, and notes when the directory is made durable. */
-  private static Storage noting(Storage files, Path directory, List<Path> durable) {
+  /** Wraps the storage to record each sync of the directory. */
+  private static Storage recordingSyncs(Storage files, Path directory, List<Path> durable) {
     return (Storage)
         Proxy.newProxyInstance(
             Storage.class.getClassLoader(),

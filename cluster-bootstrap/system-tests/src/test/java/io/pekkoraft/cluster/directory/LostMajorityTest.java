@@ -38,14 +38,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups go on from what is left after two of three members are lost for good. */
+/** Recovers groups from the surviving data after two of three members are permanently lost. */
 @Tag("slow")
 public class LostMajorityTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
 
-  /** What a process runs. */
+  /** The application in one process. */
   private record Shop(ActorSystem<Void> system, RaftGroup counter, RaftStructures shared) {
     static Shop start(Systems systems, String id, String more) {
       ActorSystem<Void> system =
@@ -57,7 +57,7 @@ public class LostMajorityTest {
           system, counter, RaftStructures.of(system, group, here, Duration.ofSeconds(2)));
     }
 
-    /** The fencing token of a lock that is free. */
+    /** Acquires a lock and returns its fencing token. */
     long token() {
       return shared.lock("invoices").acquire(TIMEOUT).toCompletableFuture().join().answer().token();
     }
@@ -98,7 +98,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void the_only_one_left_goes_on_alone_and_others_join_it() throws Exception {
+  void a_sole_survivor_is_recovered_and_new_members_join_it() throws Exception {
     String more = "pekko-raft.retained-log-bytes = 1 KiB\n"; // so that there is a snapshot
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       Shop a = Shop.start(systems, "a", more);
@@ -183,7 +183,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void a_directory_that_was_not_written_to_its_end_is_taken_by_nobody() throws IOException {
+  void nodes_and_tools_reject_a_partly_recovered_directory() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path recovered = directory.resolve("recovered");
     try (LostMajority lost = look(directory.resolve("a"))) {
@@ -206,7 +206,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void the_directory_of_a_survivor_is_refused_as_the_new_one_before_any_plan() throws IOException {
+  void a_surviving_directory_is_rejected_as_the_target_before_a_plan_is_shown() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     String survivor = directory.resolve("a").toString();
     ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -216,7 +216,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void what_is_left_is_ranked_and_a_majority_is_told_to_start() throws Exception {
+  void the_plan_ranks_the_survivors_and_recovery_is_refused_for_an_intact_majority() throws Exception {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
     Path b = directory.resolve("b");
@@ -232,7 +232,7 @@ public class LostMajorityTest {
     assertThatThrownBy(() -> look(a, a.resolve("."))).hasMessageContaining("is named twice");
     assertThatThrownBy(() -> look(directory)).hasMessageContaining("no data directory");
 
-    // Who is damaged would have to come back as a new member, and so is no part of a majority.
+    // A damaged member must rejoin as a new one, so it does not count towards a majority.
     for (String file :
         List.of(
             "IDENTITY",

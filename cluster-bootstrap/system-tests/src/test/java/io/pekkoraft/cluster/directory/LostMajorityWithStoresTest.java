@@ -33,14 +33,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group loses its majority whose states are in stores of their own, and in no snapshot file. */
+/** Recovers a group whose members keep their state in durable stores instead of snapshot files. */
 @Tag("slow")
 class LostMajorityWithStoresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
 
-  /** They outlive the processes. */
+  /** The stores by node id. They survive restarts. */
   private final Map<String, StoredCounter> stores = new HashMap<>();
 
   private static final class StoredCounter extends Counter implements DurableState {
@@ -72,7 +72,7 @@ class LostMajorityWithStoresTest {
     return PekkoRaft.get(systems.start(id, more)).start("counter", store);
   }
 
-  /** Returns when this member has them on its disk, and in its state. */
+  /** Proposes the numbered commands, and waits until the member has flushed and applied them. */
   private static void count(RaftGroup member, int first, int last) {
     for (int i = first; i <= last; i++) {
       assertThat(Systems.count(member, "order " + i)).isEqualTo(i);
@@ -95,7 +95,7 @@ class LostMajorityWithStoresTest {
     return member.status().toCompletableFuture().join();
   }
 
-  /** The journal is cut where the store commits. */
+  /** Commits the store, and waits until the log is compacted up to that point. */
   private static void commit(RaftGroup member, Path data) {
     List<String> before = descriptors(data);
     member.snapshot(TIMEOUT).toCompletableFuture().join();
@@ -110,7 +110,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void the_only_one_left_goes_on_with_its_store_and_is_told_from_a_witness() throws IOException {
+  void a_sole_survivor_recovers_with_its_store_and_is_not_mistaken_for_a_witness() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       String members = systems.members("a", "b", "c").replace("id = c", "witness = true, id = c");
       RaftGroup a = start(systems, "a", members);
@@ -135,7 +135,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_newer_log_that_begins_at_another_store_is_joined_to_the_own() throws IOException {
+  void recovery_appends_the_newer_entries_from_the_compacted_log_of_another_survivor() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");
@@ -158,7 +158,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_store_that_has_more_than_the_log_takes_no_write_and_stays_as_it_is() throws IOException {
+  void a_member_whose_store_is_ahead_of_its_log_rejects_writes_and_preserves_the_store() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       RaftGroup a = start(systems, "a", "");
       start(systems, "b", "");
@@ -225,7 +225,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_joiner_whose_store_has_more_than_the_recovered_group_stops_and_leaves_it_untouched()
+  void a_joiner_whose_store_is_ahead_of_the_recovered_group_stops_and_preserves_the_store()
       throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       RaftGroup a = start(systems, "a", "");
@@ -252,7 +252,7 @@ class LostMajorityWithStoresTest {
       assertThat(status(joiner).reason()).contains("store was written by", "with an empty store");
       assertThat(joiner.snapshot(TIMEOUT).toCompletableFuture()).failsWithin(TIMEOUT);
 
-      // A snapshot that is beyond the store does not replace it either.
+      // Even a snapshot with a higher index does not replace the store.
       Systems.awaitVoter(a, "b");
       count(a, 7, 40);
       commit(a, systems.data("a"));
@@ -268,7 +268,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_joiner_goes_on_with_a_store_that_the_recovered_log_proves() throws IOException {
+  void a_joiner_keeps_a_store_that_matches_the_recovered_log() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");

@@ -4,7 +4,7 @@ import io.pekkoraft.cluster.formation.FormationState.Step;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What processes say of a group that they form or join, and what they keep of it. */
+/** Examples of the messages and stored events for forming and joining a group. */
 public final class FormationExamples {
 
   private FormationExamples() {}

@@ -4,7 +4,7 @@ import io.pekkoraft.message.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What processes ask each other about their groups, and how it travels. */
+/** Encoded examples of the administrative requests and replies between processes. */
 public final class QuestionExamples {
 
   private QuestionExamples() {}

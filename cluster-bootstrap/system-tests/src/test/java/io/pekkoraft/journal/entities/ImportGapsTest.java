@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import through Pekko neither drops nor doubles an item without saying so. */
+/** An import through Pekko's plugin API never silently drops or duplicates an item. */
 @Tag("slow")
 @Tag("pekko-internals")
 class ImportGapsTest {
@@ -78,7 +78,7 @@ class ImportGapsTest {
   }
 
   @Test
-  void a_former_offset_is_refused_although_the_import_begins_as_soon_as_the_journal_is_ready()
+  void an_offset_of_the_source_is_rejected_even_after_an_import_into_a_just_started_journal()
       throws Exception {
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     systems.kill("a");
@@ -97,7 +97,7 @@ class ImportGapsTest {
 
   /** The local store, like Cassandra's, answers with an older snapshot if it cannot load one. */
   @Test
-  void a_newest_snapshot_that_cannot_be_read_is_not_dropped_in_silence() throws Exception {
+  void an_unreadable_newest_snapshot_fails_the_import() throws Exception {
     database.addEvents(1, "'Diary|1'", "5", "'e'"); // the events up to 4 are deleted
     addLocalSnapshot(2, "ab", true);
     addLocalSnapshot(4, "abcd", false);
@@ -116,7 +116,7 @@ class ImportGapsTest {
         .contains("the snapshots of 'Diary|1' below 4");
   }
 
-  /** SQL Server, and MySQL with its older collations, compare texts as this column does. */
+  /** Like this CHAR column, SQL Server and older MySQL collations ignore trailing blanks. */
   @Test
   void a_source_that_ignores_trailing_blanks_gives_each_event_once() throws Exception {
     database.sql("ALTER TABLE event_journal ALTER COLUMN persistence_id SET DATA TYPE CHAR(7)");

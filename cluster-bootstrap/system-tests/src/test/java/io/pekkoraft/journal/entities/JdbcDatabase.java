@@ -92,7 +92,7 @@ final class JdbcDatabase {
                 count));
   }
 
-  /** Returns SQL for the UTF-8 of a text, which is SQL too. */
+  /** Wraps an SQL text expression so that it yields UTF-8 bytes. */
   static String bytes(String text) {
     return (IS_H2 ? "STRINGTOUTF8(%s)" : "convert_to(%s, 'UTF8')").replace("%s", text);
   }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees and does, while entities run in a process without a member. */
+/** Tests monitoring and recovery of the journal while entities run on a node without a member. */
 @Tag("slow")
 class JournalOperationsTest {
   private static final String CLIENT = PATIENT + "pekko-raft.node { id = \"\", data-dir = \"\" }\n";
@@ -138,7 +138,7 @@ class JournalOperationsTest {
     }
   }
 
-  /** The recovery that makes a client notice the new epoch may fail. */
+  /** Retries once, because the entity recovery during which a client sees a new epoch may fail. */
   private static Diary recovered(ActorSystem<?> client) {
     Diary first = new Diary(client, "1");
     CompletableFuture<String> text = first.read();

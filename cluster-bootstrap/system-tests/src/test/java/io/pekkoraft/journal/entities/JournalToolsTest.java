@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command and the page, at a node that stores nothing and runs a projection that is stuck. */
+/** Tests {@code raft journal} and the status page on a client node with a stuck projection. */
 class JournalToolsTest {
   private static final String ID = "Diary|<b>ann</b> & +";
   private static final String POISON = "<img src=x>\u001b[2J";
@@ -156,7 +156,7 @@ class JournalToolsTest {
   @Test
   @Tag("extended")
   @Tag("machine")
-  void the_page_shows_stored_data_as_text_and_only_where_it_may() throws IOException {
+  void the_page_escapes_stored_data_and_shows_it_only_if_enabled() throws IOException {
     Optional<Path> chromium = Browser.program();
     assumeTrue(chromium.isPresent(), "chromium is not on the path");
     try (Browser browser = new Browser(chromium.get())) {

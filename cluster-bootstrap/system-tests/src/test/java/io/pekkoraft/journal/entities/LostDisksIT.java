@@ -94,7 +94,7 @@ class LostDisksIT {
   }
 
   @Test
-  void all_disks_are_lost_and_the_nodes_wait_beside_their_backups() throws Exception {
+  void after_losing_all_disks_the_nodes_wait_for_an_operator_if_backups_exist() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     String schedule = "pekko-raft.backup { every = 2 s, directory = \"%s\" }\n".formatted(backups);
     start("abc", "abc", schedule);

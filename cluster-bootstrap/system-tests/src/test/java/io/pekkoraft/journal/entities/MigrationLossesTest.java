@@ -49,7 +49,7 @@ import scala.Function1;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
-/** An import or export keeps what it can, and says what it cannot. */
+/** An import or export preserves as much data as possible, and reports anything that it omits. */
 @Tag("slow")
 @Tag("pekko-internals")
 class MigrationLossesTest {
@@ -154,7 +154,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void unreadable_events_are_left_out_only_on_request_and_only_behind_a_snapshot()
+  void unreadable_events_are_skipped_only_on_request_and_only_if_a_snapshot_covers_them()
       throws Exception {
     ActorSystem<?> system = start(THROUGH_PEKKO);
     database.addEvents(70, "'Diary|1'", "n", "'.'");

@@ -64,7 +64,7 @@ class MigrationMistakesTest {
   }
 
   @Test
-  void a_plugin_without_a_database_is_named_with_the_way_to_leave_it_out() throws Exception {
+  void the_error_for_a_plugin_without_a_database_explains_how_to_exclude_it() throws Exception {
     String unused = "jdbc-durable-state-store.use-shared-db = null";
     ActorSystem<?> system = ready(systems.start("a", PATIENT + database.config() + unused));
     assertThatThrownBy(jdbc(system)::importAll)

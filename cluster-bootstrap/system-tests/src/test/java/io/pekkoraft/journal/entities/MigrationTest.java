@@ -296,7 +296,7 @@ class MigrationTest {
     }
   }
 
-  /** With a DAO of the application's own, the JDBC journal is used like any other plug-in. */
+  /** A custom DAO makes the migration use Pekko's plugin API instead of the JDBC tables. */
   public static final class OwnDao extends DefaultJournalDao {
     public OwnDao(
         slick.jdbc.JdbcBackend.JdbcDatabaseDef database,
@@ -309,7 +309,7 @@ class MigrationTest {
     }
   }
 
-  /** The same for durable state. */
+  /** A custom provider makes the migration use Pekko's plugin API for durable state. */
   public static final class OwnStates
       extends org.apache.pekko.persistence.jdbc.state.JdbcDurableStateStoreProvider<Object> {
     public OwnStates(ExtendedActorSystem system) {

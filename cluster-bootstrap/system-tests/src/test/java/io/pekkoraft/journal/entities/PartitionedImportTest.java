@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The partitions of a journal cannot change their locks at the same moment. */
+/** An import locks and unlocks the partitions one by one, so it can fail in between. */
 @Tag("slow")
 class PartitionedImportTest {
   @Test
-  void neither_an_interrupted_end_nor_a_refusal_leaves_a_partition_locked(@TempDir Path directory)
+  void neither_an_interrupted_unlock_nor_a_rejected_import_leaves_a_partition_locked(@TempDir Path directory)
       throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       String settings =

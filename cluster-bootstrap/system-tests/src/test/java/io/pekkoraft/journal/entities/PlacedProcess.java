@@ -46,7 +46,7 @@ final class PlacedProcess {
                 .toCompletableFuture()
                 .join();
         case "end" -> load.endWrites();
-        default -> {} // It only asks for the report.
+        default -> {} // Any other line only requests the report.
       }
       if (!load.problems().isEmpty()) {
         throw new IllegalStateException(load.problems().toString());

@@ -44,7 +44,7 @@ class RandomMigrationTest {
   private static final int SEEDS = Integer.getInteger("raft.migration.seeds", 3);
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
 
-  /** It is small, so that an import takes many commands, and some snapshots have several parts. */
+  /** A small limit, so that an import takes many commands and some snapshots have several parts. */
   private static final int COMMAND_BYTES = 64 << 10;
 
   /** Every migration reports the start of three steps for each of the three kinds of data. */
@@ -137,7 +137,7 @@ class RandomMigrationTest {
       assertLocked();
     }
 
-    /** The first interruption comes early, but after the first write, which makes the lock stay. */
+    /** The first interruption is early, but follows the first write so that the journal stays locked. */
     private void interruptTwice(Consumer<JournalMigration> action) {
       for (int latest : List.of(3, LEAST_REPORTS)) {
         AtomicInteger left =

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The processes a, b and c store the journal in RocksDB. The process d has no member, and meets a
- * journal with another history than the one it has used.
- */
+/** Tests a client that reconnects to a journal whose history has been replaced. Nodes a, b and c store the journal in RocksDB, and node d is the client. */
 @Tag("extended")
 @Tag("journal")
 class ReplacedJournalIT {
@@ -60,7 +57,7 @@ class ReplacedJournalIT {
   void storeAnEvent() throws Exception {
     start(ALL, "data");
     assertThat(ask("d", "old")).isEqualTo("old");
-    assertThat(ask("a", "+")).isEqualTo("old+"); // so a has all of it
+    assertThat(ask("a", "+")).isEqualTo("old+"); // Ensures that node a has all events.
   }
 
   @AfterEach
@@ -69,7 +66,7 @@ class ReplacedJournalIT {
   }
 
   @Test
-  void it_does_not_go_back_to_the_journal_that_a_recovery_has_replaced() throws Exception {
+  void a_client_does_not_return_to_a_journal_that_a_recovery_has_replaced() throws Exception {
     kill(ALL);
     ByteArrayOutputStream plan = new ByteArrayOutputStream();
     String survivor = directory.resolve("a/data").toString();
@@ -89,7 +86,7 @@ class ReplacedJournalIT {
   }
 
   @Test
-  void it_waits_for_its_journal_while_the_members_run_without_their_volumes() throws Exception {
+  void a_client_rejects_the_empty_journal_of_members_started_without_their_volumes() throws Exception {
     kill("abc");
     start("abc", "unmounted");
     assertThat(ask("d", "between")).isEqualTo("stopped");

@@ -49,7 +49,7 @@ class SameAsJdbcTest {
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
   private static final int STEPS = 80;
 
-  /** It is small, so that some requests are sent in parts. */
+  /** A small limit, so that some requests are sent in parts. */
   private static final String SMALL_COMMANDS = "pekko-raft.max-command-bytes = 32 KiB\n";
 
   private static final String QUICK_QUERIES =
@@ -210,7 +210,7 @@ class SameAsJdbcTest {
     return (event instanceof Tagged tagged ? tagged.payload() : event).toString().strip();
   }
 
-  /** Its state is the list of its events. It answers with the first reply of a plug-in. */
+  /** An entity whose state is the list of its events. It reports the plugin's first reply. */
   private static final class Entity extends AbstractPersistentActor {
     final List<String> state = new ArrayList<>();
     private final String id;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class HistoryChecker {
   private static final int MAX_VIOLATIONS = 20;
 
-  /** An event that a process has seen as stored, at a time of the clock that all of them share. */
+  /** An event that a process has seen as stored. All processes share the clock for its time. */
   record Seen(String id, long number, String name, long nanos) {}
 
   private record Position(String reader, String id) {}

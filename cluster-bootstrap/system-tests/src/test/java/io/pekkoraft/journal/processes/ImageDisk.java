@@ -17,11 +17,7 @@ record ImageDisk(Path image, Path mountPoint) {
   private static final String CONTROL_FILE = "not-flushed";
   private static final int CONTROL_BYTES = 1 << 16;
 
-  /**
-   * Takes a process id, a directory and an image for each disk. It stops all processes first, so
-   * that none sees an error, and then shuts ext4 down without a flush. It refuses a directory that
-   * is not on its image.
-   */
+  /** A script that takes a process id, a directory and an image for each disk. It suspends all processes, so that none sees an I/O error, and then shuts ext4 down without a flush. It rejects a directory that is not on the given image. */
   private static final String POWER_OFF =
       """
       import fcntl, os, signal, struct, sys
@@ -46,7 +42,7 @@ record ImageDisk(Path image, Path mountPoint) {
     Program.of("mkfs.ext4", "-q", "-F", "-E", "lazy_journal_init=1", image).output();
   }
 
-  /** Returns the beginning of a command line, which runs the rest with this disk. */
+  /** Returns a command prefix that runs a program with this disk mounted. */
   List<String> around() {
     String script = "mount -o loop \"$0\" \"$1\" && shift && exec \"$@\"";
     return List.of(
