@@ -25,7 +25,7 @@ class LostMajorityIT {
         cluster.awaitEnd();
       }
       manual.type("rm -r data/b data/d");
-      manual.means("bin/raft recover", "echo yes | bin/raft recover");
+      manual.substitute("bin/raft recover", "echo yes | bin/raft recover");
 
       assertThat(manual.type(RECOVERY, "bin/raft recover data/a data/c"))
           .contains(
@@ -41,7 +41,7 @@ class LostMajorityIT {
       assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
           .endsWith("greeting");
 
-      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
     }
   }
 }

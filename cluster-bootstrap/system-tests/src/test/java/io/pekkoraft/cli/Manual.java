@@ -39,9 +39,9 @@ final class Manual implements AutoCloseable {
    */
   Manual(String page, Path directory) throws IOException {
     this.directory = directory;
-    turnTo(page);
+    addPage(page);
     for (int i = 0; i < 3; i++) {
-      means("127.0.0.1:" + (8081 + i), "127.0.0.1:" + (httpPort + i));
+      substitute("127.0.0.1:" + (8081 + i), "127.0.0.1:" + (httpPort + i));
     }
     Path bin = Files.createDirectories(directory.resolve("bin"));
     try (Stream<Path> scripts = Files.list(PROJECT.resolve("bin"))) {
@@ -72,7 +72,7 @@ final class Manual implements AutoCloseable {
   }
 
   /** Adds the commands of another page. */
-  void turnTo(String page) throws IOException {
+  void addPage(String page) throws IOException {
     List<String> section = new ArrayList<>();
     String block = "";
     for (String line : Files.readAllLines(PROJECT.resolve(page))) {
@@ -122,7 +122,7 @@ final class Manual implements AutoCloseable {
   }
 
   /** Replaces a piece of text, such as an example address, in all later commands. */
-  void means(String example, String here) {
+  void substitute(String example, String here) {
     replacements.put(example, here);
   }
 
@@ -172,7 +172,7 @@ final class Manual implements AutoCloseable {
   }
 
   /** Returns the commands that have not been run, by section. */
-  Map<String, List<String>> left() {
+  Map<String, List<String>> remainingCommands() {
     return commands;
   }
 

@@ -43,33 +43,33 @@ class ManualIT {
       String tryIt = "Try it";
       RunningProgram cluster = manual.begin(tryIt, "bin/run-cluster");
       cluster.awaitOutput("==> leader: ");
-      manual.means("mvn ", "true "); // The project is already built.
+      manual.substitute("mvn ", "true "); // The project is already built.
       manual.type(tryIt, "mvn -B -ntp verify");
       String watch = "Watch a failover";
-      manual.means("curl ", "curl -s --retry 20 "); // A busy machine can cause elections.
+      manual.substitute("curl ", "curl -s --retry 20 "); // A busy machine can cause elections.
       manual.type(watch, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
       assertThat(manual.type(watch, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
       assertThat(manual.type(watch, "bin/load")).contains("are on each of the 3 nodes");
 
       Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.output());
       assertThat(leader.find()).isTrue();
-      manual.means("<pid of the leader>", leader.group(2));
-      manual.means("<its name>", leader.group(1));
+      manual.substitute("<pid of the leader>", leader.group(2));
+      manual.substitute("<its name>", leader.group(1));
       manual.type(watch, "kill -9 <pid of the leader>");
       RunningProgram again = manual.begin(watch, "bin/run-node <its name>");
       again.awaitOutput(" leads term ");
       RunningProgram d = manual.begin(watch, "bin/run-node d --join");
       assertThat(manual.type("bin/raft add d")).endsWith("d votes");
-      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
       end(d);
       end(again);
       end(cluster);
 
-      manual.turnTo("docs/storage.md");
+      manual.addPage("docs/storage.md");
       for (String command : List.of("verify", "dump", "stats", "repair --torn-tail")) {
         manual.type("The storage tool", "bin/log-tool " + command + " data/a");
       }
-      assertThat(manual.left()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
     }
   }
 
@@ -92,7 +92,7 @@ class ManualIT {
     Page secure = Page.of("docs/operations/secure.md");
     Page node = Page.of("docs/node.md");
     try (Manual manual = new Manual(secure.name(), directory)) {
-      manual.means("10.0.0.1", "127.0.0.1");
+      manual.substitute("10.0.0.1", "127.0.0.1");
       String passwords = "export KEY_STORE_PASSWORD=secret TRUST_STORE_PASSWORD=another\n";
       manual.type(passwords + secure.blocks("").get(0));
       manual.type(
@@ -153,7 +153,7 @@ class ManualIT {
 
       withAutopilot.awaitOutput("d, a standby, votes in its place");
 
-      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
     }
   }
 
@@ -165,7 +165,7 @@ class ManualIT {
       kill(cluster, "b");
       kill(cluster, "c");
       cluster.awaitOutput("==> no leader");
-      manual.means("bin/raft why", "bin/raft why --timeout 1m"); // The machine may be busy.
+      manual.substitute("bin/raft why", "bin/raft why --timeout 1m"); // The machine may be busy.
       assertThat(manual.type("Writes are refused, or nobody leads", "bin/raft why"))
           .contains("a knows no leader in term ", "no answer from [b, c]");
       manual.begin("bin/run-node b");
@@ -176,7 +176,7 @@ class ManualIT {
           .contains("what has changed:");
       assertThat(manual.type("Leaders change too often", "bin/raft incident"))
           .contains("c gives no record", "no invariant is violated", "picture: incident-");
-      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
     }
   }
 
@@ -228,7 +228,7 @@ class ManualIT {
 
   /** Runs the commands for applications against the server, which has a single group. */
   private static void askAsApplication(Manual manual) throws Exception {
-    manual.means("10.0.0.1:2551", "127.0.0.1:" + manual.port());
+    manual.substitute("10.0.0.1:2551", "127.0.0.1:" + manual.port());
     Files.writeString(
         manual.directory().resolve("application.conf"),
         "include classpath(\"pekko-raft-application.conf\")");
@@ -314,7 +314,7 @@ class ManualIT {
       Waiting.until("the standby makes backups too", () -> backups(there) > 0, there::output);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/run-node a --restore backups standby"))
           .contains("omit --restore");
-      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
     }
   }
 }

@@ -83,12 +83,12 @@ class TutorialIT {
     String configuration = Files.readString(file);
     for (int shown : PORTS.values()) {
       int free = manual.port() + shown - 2551;
-      manual.means("PORT=" + shown + " ", "PORT=" + free + " ");
+      manual.substitute("PORT=" + shown + " ", "PORT=" + free + " ");
       configuration = configuration.replace("= " + shown + " ", "= " + free + " ");
     }
     Files.writeString(file, configuration);
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    manual.means("java -cp", "'" + java + "' -Xmx160m -XX:TieredStopAtLevel=1 -cp");
+    manual.substitute("java -cp", "'" + java + "' -Xmx160m -XX:TieredStopAtLevel=1 -cp");
   }
 
   /** Sends a request, and retries if it times out on a busy machine. All requests are idempotent. */

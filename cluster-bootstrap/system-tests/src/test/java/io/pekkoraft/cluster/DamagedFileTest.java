@@ -174,10 +174,10 @@ class DamagedFileTest {
       }
     }
     Path recovered = copies.resolve("recovered");
-    try (LostMajority lost = LostMajorityTest.look(survivors.toArray(Path[]::new))) {
+    try (LostMajority lost = LostMajorityTest.inspectSurvivors(survivors.toArray(Path[]::new))) {
       lost.recoverInto(recovered, new Random(1)::nextLong);
     }
-    assertThat(LostMajorityTest.verified(recovered)).isEmpty();
+    assertThat(LostMajorityTest.verificationErrors(recovered)).isEmpty();
     assertThat(DamagedEverywhereTest.ends(recovered, 1)).hasSize(2).isEqualTo(sound);
   }
 

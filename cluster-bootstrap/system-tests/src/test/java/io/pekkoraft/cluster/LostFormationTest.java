@@ -37,7 +37,7 @@ class LostFormationTest {
       String reason = status(damaged).reason();
       systems.kill("a");
 
-      try (LostMajority lost = LostMajorityTest.look(systems.data("a"))) {
+      try (LostMajority lost = LostMajorityTest.inspectSurvivors(systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       assertThat(Systems.count(start(systems), "order 4")).isEqualTo(4);

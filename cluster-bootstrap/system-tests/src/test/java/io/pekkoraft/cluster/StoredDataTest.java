@@ -126,7 +126,7 @@ class StoredDataTest {
   @Test
   void the_last_member_recovers_its_groups() throws Exception {
     Release.V0_1_0.unpack("nodes.zip", temp);
-    try (LostMajority lost = LostMajorityTest.look(temp.resolve("a"))) {
+    try (LostMajority lost = LostMajorityTest.inspectSurvivors(temp.resolve("a"))) {
       lost.recoverInPlace(new Random(1)::nextLong);
     }
     KeyValueStore keys = new KeyValueStore();

@@ -114,8 +114,8 @@ class MixedVersionsIT {
     Report worst = clients.ask("worst", "worst");
     Duration longest = Duration.ofNanos(worst.number(0));
     System.out.println(fault + "; longest request so far: " + longest.toMillis() + " ms");
-    assertThat(longest).as("longest request after %s%s", fault, clients.said()).isLessThan(LONGEST);
-    assertThat(worst.number(1)).as("violations after %s%s", fault, clients.said()).isZero();
+    assertThat(longest).as("longest request after %s%s", fault, clients.outputTail()).isLessThan(LONGEST);
+    assertThat(worst.number(1)).as("violations after %s%s", fault, clients.outputTail()).isZero();
   }
 
   private static void judge(Clients clients, ProcessFaults faults) {
@@ -130,7 +130,7 @@ class MixedVersionsIT {
             .add("longest request with its retries, ms", longest.toMillis());
     faults.counts().forEach((kind, count) -> figures.add("faults: " + kind, count));
     figures.write();
-    assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+    assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
     assertThat(verdict.number(4)).as("verdicts unknown").isZero();
     assertThat(verdict.number(8)).as("given up").isZero();
   }

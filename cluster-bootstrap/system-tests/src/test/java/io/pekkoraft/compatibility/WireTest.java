@@ -61,20 +61,20 @@ class WireTest {
   /** Functions that decode and re-encode a message, keyed by the first word of the example's name. */
   private static final Map<String, UnaryOperator<byte[]>> KINDS =
       Map.ofEntries(
-          entry("member", encoded -> again(new EnvelopeSerializer(), encoded)),
-          entry("client", encoded -> again(new ClientSerializer(), encoded)),
-          entry("failure", encoded -> again(new RequestFailureSerializer(), encoded)),
-          entry("greeting", GreetingExamples::again),
-          entry("place", encoded -> again(new ListenAddressSerializer(), encoded)),
-          entry("part", encoded -> again(new PartSerializer(), encoded)),
-          entry("introduction", encoded -> again(new IntroductionSerializer(), encoded)),
-          entry("formation", encoded -> again(new FormationSerializer(), encoded)),
-          entry("coordination", encoded -> again(new CoordinationSerializer(), encoded)),
-          entry("downing", encoded -> again(new DowningSerializer(), encoded)),
-          entry("sent", encoded -> again(new AdminMessageSerializer(), encoded)),
-          entry("journal", encoded -> again(new OperatorMessageSerializer(), encoded)),
-          entry("question", QuestionExamples::questionAgain),
-          entry("answer", QuestionExamples::answerAgain),
+          entry("member", encoded -> reencode(new EnvelopeSerializer(), encoded)),
+          entry("client", encoded -> reencode(new ClientSerializer(), encoded)),
+          entry("failure", encoded -> reencode(new RequestFailureSerializer(), encoded)),
+          entry("greeting", GreetingExamples::reencode),
+          entry("place", encoded -> reencode(new ListenAddressSerializer(), encoded)),
+          entry("part", encoded -> reencode(new PartSerializer(), encoded)),
+          entry("introduction", encoded -> reencode(new IntroductionSerializer(), encoded)),
+          entry("formation", encoded -> reencode(new FormationSerializer(), encoded)),
+          entry("coordination", encoded -> reencode(new CoordinationSerializer(), encoded)),
+          entry("downing", encoded -> reencode(new DowningSerializer(), encoded)),
+          entry("sent", encoded -> reencode(new AdminMessageSerializer(), encoded)),
+          entry("journal", encoded -> reencode(new OperatorMessageSerializer(), encoded)),
+          entry("question", QuestionExamples::reencodeQuestion),
+          entry("answer", QuestionExamples::reencodeAnswer),
           entry("head", head -> head));
 
   /** The kinds without a frame and checksum. */
@@ -84,7 +84,7 @@ class WireTest {
   private static final List<String> SHORTENED =
       List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
 
-  private static byte[] again(SerializerWithStringManifest serializer, byte[] encoded) {
+  private static byte[] reencode(SerializerWithStringManifest serializer, byte[] encoded) {
     try {
       return serializer.toBinary(serializer.fromBinary(encoded, serializer.manifest(encoded)));
     } catch (NotSerializableException malformed) {
@@ -92,7 +92,7 @@ class WireTest {
     }
   }
 
-  private static byte[] again(String example, byte[] encoded) {
+  private static byte[] reencode(String example, byte[] encoded) {
     return Objects.requireNonNull(KINDS.get(kind(example))).apply(encoded);
   }
 
@@ -127,7 +127,7 @@ class WireTest {
     assertThat(examples).hasSizeGreaterThan(50);
     examples.forEach(
         (example, encoded) -> {
-          byte[] today = again(example, HEX.parseHex(encoded));
+          byte[] today = reencode(example, HEX.parseHex(encoded));
           assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
               .as(example)
               .startsWith(encoded.substring(2 * bodyAt(example)));
@@ -149,7 +149,7 @@ class WireTest {
               if (bodyAt(example) > 0) {
                 updateChecksum(later);
               }
-              assertThat(kind(example).equals("head") ? encoded : again(example, later))
+              assertThat(kind(example).equals("head") ? encoded : reencode(example, later))
                   .as(example)
                   .isEqualTo(encoded);
             });

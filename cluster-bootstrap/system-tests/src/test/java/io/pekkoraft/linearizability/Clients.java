@@ -73,7 +73,7 @@ public final class Clients implements AutoCloseable {
       Report[] answer = new Report[1];
       board.change(() -> answer[0] = reports.poll());
       if (!answered || answer[0] == null || !answer[0].kind().equals(kind)) {
-        throw new AssertionError(question + " was answered " + answer[0] + said());
+        throw new AssertionError(question + " was answered " + answer[0] + outputTail());
       }
       return Objects.requireNonNull(answer[0]);
     } catch (InterruptedException interrupted) {
@@ -113,11 +113,11 @@ public final class Clients implements AutoCloseable {
     Waiting.until(
         Waiting.await(what).atMost(LONG_PATIENCE).pollInterval(Duration.ofMillis(50)),
         condition,
-        this::said);
+        this::outputTail);
   }
 
   /** Returns the end of the process's output, for failure messages. */
-  public String said() {
+  public String outputTail() {
     return tail(directory.resolve("clients.log"));
   }
 

@@ -76,7 +76,7 @@ class LostDiskIT {
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
         members.start(0);
         Report verdict = clients.verdict();
-        assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+        assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
         assertThat(verdict.number(4)).as("verdicts unknown").isZero();
       }
     }
@@ -120,7 +120,7 @@ class LostDiskIT {
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
         members.start(0);
         Report verdict = clients.verdict();
-        assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+        assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
         assertThat(verdict.number(4)).as("verdicts unknown").isZero();
       }
     }
@@ -163,7 +163,7 @@ class LostDiskIT {
         clients.ask("use 0 1 2", "noted");
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
         Report verdict = clients.verdict();
-        assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+        assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
         assertThat(verdict.number(4)).as("verdicts unknown").isZero();
       }
     }

@@ -95,7 +95,7 @@ class MembersIT {
         .add("longest time without an answer, ms, median of the replacements", median.toMillis())
         .add("longest time without an answer, ms, at worst", worst.toMillis())
         .write();
-    assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+    assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
     assertThat(verdict.number(4)).as("verdicts unknown").isZero();
     assertThat(median).isLessThan(MEDIAN);
     assertThat(worst).isLessThan(WORST);

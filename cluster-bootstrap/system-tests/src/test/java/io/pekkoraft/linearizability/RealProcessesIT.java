@@ -144,7 +144,7 @@ class RealProcessesIT {
           .as("%s runs%s", node, Clients.tail(members.log(node)))
           .isTrue();
     }
-    assertThat(verdict.number(0)).as("violations%s", clients.said()).isZero();
+    assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
     assertThat(verdict.number(4)).as("verdicts unknown").isZero();
     assertThat(verdict.number(1)).as("operations").isGreaterThanOrEqualTo(MIN_OPERATIONS);
     assertThat(verdict.number(5)).as("local reads").isGreaterThan(SECONDS / 10);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.failover.torture.Namespaces;
 import io.pekkoraft.linearizability.MemberProcesses;
-import io.pekkoraft.outage.Service.Standing;
+import io.pekkoraft.outage.WriteMonitor.GroupStatus;
 import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class NetworkCutsIT {
 
   private Namespaces network;
   private MemberProcesses members;
-  private Service service;
+  private WriteMonitor monitor;
 
   @BeforeEach
   void start() throws IOException {
@@ -63,13 +63,13 @@ class NetworkCutsIT {
     for (int member : ALL) {
       members.start(member);
     }
-    service = new Service(members, directory.resolve("writers.log"));
+    monitor = new WriteMonitor(members, directory.resolve("writers.log"));
   }
 
   @AfterEach
   void end() throws IOException {
-    if (service != null) {
-      service.close();
+    if (monitor != null) {
+      monitor.close();
     }
     if (members != null) {
       members.close();
@@ -94,9 +94,9 @@ class NetworkCutsIT {
   }
 
   /** Returns the member indexes, starting with the leader. */
-  private static List<Integer> order(Standing standing) {
+  private static List<Integer> order(GroupStatus groupStatus) {
     List<Integer> order = new ArrayList<>(ALL);
-    Collections.rotate(order, -IDS.indexOf(standing.leader()));
+    Collections.rotate(order, -IDS.indexOf(groupStatus.leader()));
     return order;
   }
 
@@ -107,16 +107,16 @@ class NetworkCutsIT {
   }
 
   private Round round(Cut cut, Duration time) throws IOException, InterruptedException {
-    Standing before = service.awaitSettled(PATIENCE);
+    GroupStatus before = monitor.awaitSettled(PATIENCE);
     List<Integer> order = order(before);
     cut(cut, order);
     Waiting.letPass(time);
-    service.watch();
+    monitor.watch();
     network.heal();
     List<Integer> cutOff = cut.cutOff(order);
-    Duration back = service.awaitServed(cutOff, PATIENCE);
-    Duration othersBack = service.awaitServed(others(cutOff), PATIENCE);
-    Standing after = service.awaitSettled(PATIENCE);
+    Duration back = monitor.awaitServed(cutOff, PATIENCE);
+    Duration othersBack = monitor.awaitServed(others(cutOff), PATIENCE);
+    GroupStatus after = monitor.awaitSettled(PATIENCE);
     Round round = new Round(cut, time, back, othersBack, after.term() - before.term());
     System.out.println(round);
     return round;
@@ -161,22 +161,22 @@ class NetworkCutsIT {
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_that_restarts_at_a_new_address_is_reached_soon() throws Exception {
-    service.awaitSettled(PATIENCE);
+    monitor.awaitSettled(PATIENCE);
     Waiting.letPass(DNS_CACHE_EXPIRY);
-    int next = IDS.indexOf(service.awaitSettled(PATIENCE).leader());
+    int next = IDS.indexOf(monitor.awaitSettled(PATIENCE).leader());
     int moved = (next + 1) % IDS.size();
     members.kill(moved);
     Waiting.letPass(STALE_LOOKUP_TIME);
     network.move(IDS.get(moved));
     members.start(moved);
-    service.awaitUp(PATIENCE);
+    monitor.awaitUp(PATIENCE);
 
-    service.watch();
-    Duration served = service.awaitServed(List.of(moved), PATIENCE);
+    monitor.watch();
+    Duration served = monitor.awaitServed(List.of(moved), PATIENCE);
     Waiting.letPass(REACHED.minus(served));
     members.kill(next);
-    service.watch();
-    Duration rest = service.awaitServed(others(List.of(next)), PATIENCE);
+    monitor.watch();
+    Duration rest = monitor.awaitServed(others(List.of(next)), PATIENCE);
 
     QualityFigures.of("Restart at a new address")
         .add("until the member serves, ms", served.toMillis())
@@ -190,16 +190,16 @@ class NetworkCutsIT {
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_whose_machine_was_without_power_is_reached_soon() throws Exception {
-    List<Integer> order = order(service.awaitSettled(PATIENCE));
+    List<Integer> order = order(monitor.awaitSettled(PATIENCE));
     int follower = order.get(1);
     cut(Cut.FOLLOWER, order);
     members.kill(follower);
     Waiting.letPass(WITHOUT_POWER);
     network.heal();
     members.start(follower);
-    service.awaitUp(PATIENCE);
-    service.watch();
-    Duration served = service.awaitServed(List.of(follower), PATIENCE);
+    monitor.awaitUp(PATIENCE);
+    monitor.watch();
+    Duration served = monitor.awaitServed(List.of(follower), PATIENCE);
 
     QualityFigures.of("Restart after a loss of power")
         .add("until the member serves, ms", served.toMillis())

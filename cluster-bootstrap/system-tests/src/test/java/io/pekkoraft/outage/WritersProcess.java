@@ -51,7 +51,7 @@ final class WritersProcess {
         clock.scheduleAtFixedRate(process::writeThroughAll, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      process.sayStanding(line);
+      process.reportStatus(line);
     }
     System.exit(0);
   }
@@ -79,7 +79,7 @@ final class WritersProcess {
                 });
   }
 
-  private void sayStanding(String question) {
+  private void reportStatus(String question) {
     List<NodeStatus> statuses = new ArrayList<>();
     nodes.stream()
         .map(NodeClient::status)

@@ -36,7 +36,7 @@ final class AbsenceOperation implements Operation {
     // Without a restart, the others would still have the missed entries in memory.
     run.story.tell("the other members restart");
     others(run).forEach(run.deployment::restart);
-    Storm.blow(run);
+    RandomFaults.inject(run);
     run.service.await();
     takeSnapshots(run);
     run.story.tell(node + " is switched on");

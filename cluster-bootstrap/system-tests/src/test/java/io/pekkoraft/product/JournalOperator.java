@@ -54,9 +54,9 @@ final class JournalOperator {
       AppProcess process = run.any(run.deployment.present()).process();
       run.story.tell("the operator asks " + process.node + " for " + what);
       CompletableFuture<T> answer = new CompletableFuture<>();
-      boolean isStormy = withFaults && attempt == 0;
+      boolean injectsFaults = withFaults && attempt == 0;
       process.after(
-          isStormy ? run.random.nextInt(600) : 0,
+          injectsFaults ? run.random.nextInt(600) : 0,
           () ->
               process.request(
                   what,
@@ -65,8 +65,8 @@ final class JournalOperator {
                       .apply(JournalAdmin.get(process.system).withTimeout(timeout))
                       .handle((result, failure) -> end(answer, result, failure)),
                   ended -> {}));
-      if (isStormy) {
-        Storm.blow(run);
+      if (injectsFaults) {
+        RandomFaults.inject(run);
         run.service.await();
       }
       run.await(2 * timeout.toMillis(), () -> answer.isDone() || !process.isAlive());

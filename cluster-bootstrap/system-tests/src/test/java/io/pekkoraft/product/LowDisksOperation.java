@@ -28,7 +28,7 @@ final class LowDisksOperation implements Operation {
     run.service.disturb();
     members.forEach(node -> node.machine.disk().setUsable(1L << 30));
     run.elapse(1_500);
-    Storm.blow(run);
+    RandomFaults.inject(run);
     if (run.chance(0.5)) {
       run.story.tell("all disks are full");
       run.story.reached(Situation.ALL_DISKS_FULL);

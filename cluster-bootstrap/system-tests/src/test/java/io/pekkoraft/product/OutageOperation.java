@@ -20,7 +20,7 @@ final class OutageOperation implements Operation {
     run.deployment.kill(node);
     node.isAway = true;
     run.service.await();
-    Storm.blow(run);
+    RandomFaults.inject(run);
     run.service.await();
     run.story.tell(node + " is switched on");
     node.isAway = false;

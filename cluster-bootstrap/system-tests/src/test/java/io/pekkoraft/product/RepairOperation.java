@@ -77,7 +77,7 @@ final class RepairOperation implements Operation {
   private static void restore(Run run, Group partition, Node first) throws IOException {
     Map<String, Written> events = run.journal.stored();
     List<Revision> states = run.states.newest();
-    Path set = ManualSet.fetch(run).orElse(null);
+    Path set = ManualBackupSet.fetch(run).orElse(null);
     if (set == null) {
       empty(run, partition, first);
       return;

@@ -116,7 +116,7 @@ final class ReplicatedWorkload implements Workload {
 
   private long newCommand() {
     long command = history.newCommand(LedgerCommand.Kind.PLAIN, 0).id();
-    if (spoils && run.isStormy && command % 100 < 90) {
+    if (spoils && run.isFaultPhase && command % 100 < 90) {
       run.spoilingCommands.add(command);
     }
     return command;

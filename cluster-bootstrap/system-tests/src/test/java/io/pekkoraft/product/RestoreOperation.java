@@ -39,7 +39,7 @@ final class RestoreOperation implements Operation {
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
     Map<Group, State> keptIdle = isScheduled ? Map.of() : run.idle.confirmed();
-    Optional<Path> set = isScheduled || run.chance(0.3) ? Optional.empty() : ManualSet.fetch(run);
+    Optional<Path> set = isScheduled || run.chance(0.3) ? Optional.empty() : ManualBackupSet.fetch(run);
     List<Path> paths =
         isScheduled ? List.of(run.files.schedule) : set.map(List::of).orElseGet(() -> backUp(run));
     meanwhile.run();

@@ -27,7 +27,7 @@ final class RetirementOperation implements Operation {
   public void perform(Run run) {
     retire(run, run.any(run.deployment.full()));
     run.elapse(run.random.nextInt(500, 2_500));
-    Storm.blow(run);
+    RandomFaults.inject(run);
   }
 
   /** Makes this the only retired node. */

@@ -44,7 +44,7 @@ final class Run {
   final Set<Long> spoilingCommands = new HashSet<>();
 
   /** Whether the round is in its fault phase, which follows its operation. */
-  boolean isStormy;
+  boolean isFaultPhase;
 
   /**
    * @param violated the name of the violated invariant, or null if the run passed
@@ -116,9 +116,9 @@ final class Run {
       story.count(operation.name());
       operation.perform(this);
       oldRelease.goOnWithUpgrade();
-      isStormy = true;
-      Storm.blow(this);
-      isStormy = false;
+      isFaultPhase = true;
+      RandomFaults.inject(this);
+      isFaultPhase = false;
       checkAtRest();
     }
     if (!files.scheduledBackups().isEmpty()) {

@@ -41,7 +41,7 @@ public final class GreetingExamples {
   }
 
   /** Decodes and re-encodes a handshake frame. */
-  public static byte[] again(byte[] greeting) {
+  public static byte[] reencode(byte[] greeting) {
     ByteBuffer frame = ByteBuffer.wrap(greeting);
     return switch (greeting[0]) {
       case Frames.HELLO -> Frames.write(Frames.readHello(frame));

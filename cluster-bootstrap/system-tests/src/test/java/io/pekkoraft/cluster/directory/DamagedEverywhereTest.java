@@ -159,8 +159,8 @@ public class DamagedEverywhereTest {
     return ends;
   }
 
-  private LostMajority look() throws IOException {
-    return LostMajorityTest.look(IDS.stream().map(directory::resolve).toArray(Path[]::new));
+  private LostMajority inspectSurvivors() throws IOException {
+    return LostMajorityTest.inspectSurvivors(IDS.stream().map(directory::resolve).toArray(Path[]::new));
   }
 
   /**
@@ -181,10 +181,10 @@ public class DamagedEverywhereTest {
 
   private void assertRecoversTo(Map<String, String> intact) throws IOException {
     Path recovered = directory.resolve("recovered");
-    try (LostMajority lost = look()) {
+    try (LostMajority lost = inspectSurvivors()) {
       lost.recoverInto(recovered, new Random(1)::nextLong);
     }
-    assertThat(LostMajorityTest.verified(recovered)).isEmpty();
+    assertThat(LostMajorityTest.verificationErrors(recovered)).isEmpty();
     assertThat(ends(recovered, 1)).isEqualTo(intact);
   }
 
@@ -241,7 +241,7 @@ public class DamagedEverywhereTest {
   void the_plan_reports_the_loss_when_an_entry_is_damaged_on_all_members() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     damage("kv, entry 107: a b c");
-    try (LostMajority lost = look()) {
+    try (LostMajority lost = inspectSurvivors()) {
       assertThat(lost.describe())
           .anyMatch(line -> line.startsWith("  lost: entries after 106,"))
           .contains(
@@ -264,12 +264,12 @@ public class DamagedEverywhereTest {
       parts.damage(random);
       Path recovered = run.resolve("recovered");
       try (LostMajority lost =
-          LostMajorityTest.look(run.resolve("a"), run.resolve("b"), run.resolve("c"))) {
+          LostMajorityTest.inspectSurvivors(run.resolve("a"), run.resolve("b"), run.resolve("c"))) {
         assertThat(lost.describe())
             .anyMatch(line -> line.startsWith("  goes on from what is intact of "));
         lost.recoverInto(recovered, random::nextLong);
       }
-      assertThat(LostMajorityTest.verified(recovered)).as("seed %d", seed).isEmpty();
+      assertThat(LostMajorityTest.verificationErrors(recovered)).as("seed %d", seed).isEmpty();
       assertThat(ends(recovered, 1)).as("seed %d", seed).isEqualTo(intact);
     }
   }

@@ -67,17 +67,17 @@ public class LostMajorityTest {
     }
   }
 
-  public static LostMajority look(Path... directories) throws IOException {
+  public static LostMajority inspectSurvivors(Path... directories) throws IOException {
     return LostMajority.of(List.of(directories), System.err);
   }
 
   private static void recover(Path... directories) throws IOException {
-    try (LostMajority lost = look(directories)) {
+    try (LostMajority lost = inspectSurvivors(directories)) {
       lost.recoverInPlace(new Random(1)::nextLong);
     }
   }
 
-  public static String verified(Path data) {
+  public static String verificationErrors(Path data) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
     int code = LogTool.run(new String[] {"verify", data.toString()}, out, out);
@@ -108,7 +108,7 @@ public class LostMajorityTest {
         assertThat(Systems.count(a.counter(), "order " + i)).isEqualTo(i);
       }
       long token = a.token();
-      assertThatThrownBy(() -> look(systems.data("a")))
+      assertThatThrownBy(() -> inspectSurvivors(systems.data("a")))
           .hasMessageContaining("is in use")
           .isInstanceOfSatisfying(
               OperatorException.class,
@@ -118,7 +118,7 @@ public class LostMajorityTest {
       Map<String, String> before = contents(systems.data("a"));
 
       recover(systems.data("a"));
-      assertThat(verified(systems.data("a"))).isEmpty();
+      assertThat(verificationErrors(systems.data("a"))).isEmpty();
       assertThat(contents(directory.resolve("a.kept-1"))).isEqualTo(before);
 
       Shop again = Shop.start(systems, "a", more);
@@ -148,11 +148,11 @@ public class LostMajorityTest {
           PekkoRaft.get(systems.start("a", "")).start("orders-0-of-2", new Counter()), "first");
       List.of("a", "b").forEach(systems::kill);
 
-      try (LostMajority lost = look(systems.data("a"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         assertThat(lost.describe()).noneMatch(line -> line.contains("orders-1-of-2"));
       }
       Files.createDirectory(systems.data("a").resolve("group-orders-0-of-2/store"));
-      try (LostMajority lost = look(systems.data("a"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         assertThat(lost.describe()).anyMatch(line -> line.contains("partition 'orders-1-of-2'"));
       }
     }
@@ -186,7 +186,7 @@ public class LostMajorityTest {
   void nodes_and_tools_reject_a_partly_recovered_directory() throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path recovered = directory.resolve("recovered");
-    try (LostMajority lost = look(directory.resolve("a"))) {
+    try (LostMajority lost = inspectSurvivors(directory.resolve("a"))) {
       Files.move(directory.resolve("a/group-kv/snapshots"), directory.resolve("gone"));
       assertThatThrownBy(() -> lost.recoverInto(recovered, () -> 1))
           .hasMessageContaining("is unfinished");
@@ -201,8 +201,8 @@ public class LostMajorityTest {
                         () -> 1)
                     .close())
         .hasMessageContaining("was cut short");
-    assertThatThrownBy(() -> look(recovered)).hasMessageContaining("was cut short");
-    assertThat(verified(recovered)).contains("was cut short");
+    assertThatThrownBy(() -> inspectSurvivors(recovered)).hasMessageContaining("was cut short");
+    assertThat(verificationErrors(recovered)).contains("was cut short");
   }
 
   @Test
@@ -220,17 +220,17 @@ public class LostMajorityTest {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
     Path b = directory.resolve("b");
-    try (LostMajority lost = look(b)) {
+    try (LostMajority lost = inspectSurvivors(b)) {
       assertThat(lost.describe())
           .contains("group 'kv', members: a, b, c")
           .anyMatch(line -> line.startsWith("  * b has entries to "))
           .anyMatch(line -> line.startsWith("  goes on from b, with all "))
           .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
     }
-    assertThatThrownBy(() -> look(a, b))
+    assertThatThrownBy(() -> inspectSurvivors(a, b))
         .hasMessageContainingAll("no majority is lost", "older copy");
-    assertThatThrownBy(() -> look(a, a.resolve("."))).hasMessageContaining("is named twice");
-    assertThatThrownBy(() -> look(directory)).hasMessageContaining("no data directory");
+    assertThatThrownBy(() -> inspectSurvivors(a, a.resolve("."))).hasMessageContaining("is named twice");
+    assertThatThrownBy(() -> inspectSurvivors(directory)).hasMessageContaining("no data directory");
 
     // A damaged member must rejoin as a new one, so it does not count towards a majority.
     for (String file :
@@ -242,7 +242,7 @@ public class LostMajorityTest {
       byte[] damaged = sound.clone();
       damaged[30] ^= 1;
       Files.write(a.resolve(file), damaged);
-      try (LostMajority lost = look(a, b)) {
+      try (LostMajority lost = inspectSurvivors(a, b)) {
         assertThat(lost.describe())
             .as(file)
             .anyMatch(line -> line.matches("  . a has entries to .* cannot take part as it is.*"));

@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster.directory;
 
-import static io.pekkoraft.cluster.directory.LostMajorityTest.look;
+import static io.pekkoraft.cluster.directory.LostMajorityTest.inspectSurvivors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -120,14 +120,14 @@ class LostMajorityWithStoresTest {
       commit(a, systems.data("a"));
       count(a, 41, 45);
       List.of("c", "b", "a").forEach(systems::kill);
-      look(systems.data("a")).close();
-      assertThatThrownBy(() -> look(systems.data("a"), systems.data("b")))
+      inspectSurvivors(systems.data("a")).close();
+      assertThatThrownBy(() -> inspectSurvivors(systems.data("a"), systems.data("b")))
           .hasMessageContaining("no majority is lost");
 
       Files.delete(systems.data("a").resolve(DataDirectory.IDENTITY));
       Files.delete(systems.data("c").resolve(DataDirectory.IDENTITY));
-      assertThatThrownBy(() -> look(systems.data("c"))).hasMessageContaining("'c' is a witness");
-      try (LostMajority lost = look(systems.data("a"))) {
+      assertThatThrownBy(() -> inspectSurvivors(systems.data("c"))).hasMessageContaining("'c' is a witness");
+      try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", members), 46, 46);
@@ -150,7 +150,7 @@ class LostMajorityWithStoresTest {
       count(b, 23, 25);
       List.of("d", "c", "b").forEach(systems::kill);
 
-      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"), systems.data("b"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", ""), 26, 26);
@@ -172,7 +172,7 @@ class LostMajorityWithStoresTest {
       List.of("c", "b", "a").forEach(systems::kill);
       Files.move(systems.data("a"), directory.resolve("newer"));
 
-      try (LostMajority lost = look(directory.resolve("older"))) {
+      try (LostMajority lost = inspectSurvivors(directory.resolve("older"))) {
         lost.recoverInto(systems.data("a"), new Random(1)::nextLong);
       }
       RaftGroup recovered = start(systems, "a", "");
@@ -182,7 +182,7 @@ class LostMajorityWithStoresTest {
       systems.kill("a");
 
       Files.move(systems.data("a"), directory.resolve("failed"));
-      try (LostMajority lost = look(directory.resolve("newer"))) {
+      try (LostMajority lost = inspectSurvivors(directory.resolve("newer"))) {
         lost.recoverInto(systems.data("a"), new Random(2)::nextLong);
       }
       count(start(systems, "a", ""), 31, 31);
@@ -203,11 +203,11 @@ class LostMajorityWithStoresTest {
       count(b, 21, 22);
       List.of("d", "c", "b").forEach(systems::kill);
 
-      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"), systems.data("b"))) {
         assertThat(String.join("\n", lost.describe()))
             .contains("counts only if it is named first", "lost: entries after", "b knows");
       }
-      try (LostMajority lost = look(systems.data("b"), systems.data("a"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("b"), systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "b", ""), 23, 23);
@@ -238,7 +238,7 @@ class LostMajorityWithStoresTest {
       commit(b, systems.data("b"));
       List.of("c", "b").forEach(systems::kill);
       byte[] onlyCopy = placeOf("b");
-      try (LostMajority lost = look(systems.data("a"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       a = start(systems, "a", "");
@@ -276,7 +276,7 @@ class LostMajorityWithStoresTest {
       commit(b, systems.data("b"));
       count(a, 6, 8);
       List.of("b", "a").forEach(systems::kill);
-      try (LostMajority lost = look(systems.data("a"))) {
+      try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", ""), 9, 9);

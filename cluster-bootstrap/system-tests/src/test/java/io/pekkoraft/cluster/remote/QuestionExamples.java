@@ -37,11 +37,11 @@ public final class QuestionExamples {
     return examples;
   }
 
-  public static byte[] questionAgain(byte[] question) {
+  public static byte[] reencodeQuestion(byte[] question) {
     return AdminCodec.of(AdminCodec.question(new Bytes(question))).array();
   }
 
-  public static byte[] answerAgain(byte[] answer) {
+  public static byte[] reencodeAnswer(byte[] answer) {
     return AdminCodec.of(AdminCodec.answer(new Bytes(answer))).array();
   }
 }

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Set;
 
 /** Injects up to three overlapping faults, each on a different node. */
-final class Storm {
+final class RandomFaults {
   private final Run run;
   private final Set<Node> struck = new HashSet<>();
 
-  private Storm(Run run) {
+  private RandomFaults(Run run) {
     this.run = run;
   }
 
   /** Returns when all faults have ended. */
-  static void blow(Run run) {
-    Storm storm = new Storm(run);
+  static void inject(Run run) {
+    RandomFaults injector = new RandomFaults(run);
     for (int left = run.random.nextInt(1, 4); left > 0 && !run.mix.faults.isEmpty(); left--) {
       run.elapse(run.random.nextInt(400));
-      storm.strike(run.any(run.mix.faults));
+      injector.strike(run.any(run.mix.faults));
     }
-    run.await(60_000, storm.struck::isEmpty);
+    run.await(60_000, injector.struck::isEmpty);
   }
 
   private void strike(Fault fault) {

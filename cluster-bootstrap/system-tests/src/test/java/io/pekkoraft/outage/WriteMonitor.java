@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Tracks which members acknowledge the writes of a {@link WritersProcess}. */
-final class Service implements AutoCloseable {
+final class WriteMonitor implements AutoCloseable {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -26,16 +26,16 @@ final class Service implements AutoCloseable {
 
   private long watchedSince;
   private long asked;
-  private Standing standing = new Standing(0, 0, "-", 0);
+  private GroupStatus groupStatus = new GroupStatus(0, 0, "-", 0);
 
   /**
    * @param question the number of the request that this status answers
    * @param up the number of members that have finished starting
    * @param leader the leader's id, or {@code -} unless all members agree
    */
-  record Standing(long question, int up, String leader, long term) {}
+  record GroupStatus(long question, int up, String leader, long term) {}
 
-  Service(MemberProcesses members, Path log) throws IOException {
+  WriteMonitor(MemberProcesses members, Path log) throws IOException {
     this.served = new long[members.addresses().size()];
     this.writers =
         ChildProcess.start(
@@ -49,8 +49,8 @@ final class Service implements AutoCloseable {
 
   private void hear(Report report) {
     if (report.kind().equals("standing")) {
-      standing =
-          new Standing(report.number(0), (int) report.number(1), report.text(2), report.number(3));
+      groupStatus =
+          new GroupStatus(report.number(0), (int) report.number(1), report.text(2), report.number(3));
     } else {
       int member = (int) report.number(0);
       if (served[member] == 0 && report.number(1) > watchedSince) {
@@ -83,8 +83,8 @@ final class Service implements AutoCloseable {
   }
 
   /** Waits until all members agree on a leader and acknowledge writes. */
-  Standing awaitSettled(Duration patience) throws InterruptedException {
-    Standing settled = await("one leader of all", s -> !s.leader().equals("-"), patience);
+  GroupStatus awaitSettled(Duration patience) throws InterruptedException {
+    GroupStatus settled = await("one leader of all", s -> !s.leader().equals("-"), patience);
     watch();
     awaitServed(List.of(0, 1, 2), patience);
     return settled;
@@ -95,7 +95,7 @@ final class Service implements AutoCloseable {
     await("all members", s -> s.up() == served.length, patience);
   }
 
-  private Standing await(String what, Predicate<Standing> wanted, Duration patience) {
+  private GroupStatus await(String what, Predicate<GroupStatus> wanted, Duration patience) {
     return Waiting.await(what)
         .atMost(patience)
         .pollInterval(POLL_INTERVAL)
@@ -103,11 +103,11 @@ final class Service implements AutoCloseable {
         .orElseThrow();
   }
 
-  private Optional<Standing> ask() throws InterruptedException {
+  private Optional<GroupStatus> ask() throws InterruptedException {
     long question = ++asked;
     writers.tell(Long.toString(question));
-    boolean answered = board.await(() -> standing.question() == question, REPLY_TIMEOUT);
-    return answered ? Optional.of(standing) : Optional.empty();
+    boolean answered = board.await(() -> groupStatus.question() == question, REPLY_TIMEOUT);
+    return answered ? Optional.of(groupStatus) : Optional.empty();
   }
 
   @Override

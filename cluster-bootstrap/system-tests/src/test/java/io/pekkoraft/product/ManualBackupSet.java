@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Writes a backup set like {@code raft backup DIRECTORY}, sometimes during faults. */
-final class ManualSet {
+final class ManualBackupSet {
 
-  private ManualSet() {}
+  private ManualBackupSet() {}
 
   /** Returns the backup directory, or empty if a fault interrupted the backup. */
   static Optional<Path> fetch(Run run) throws IOException {
@@ -21,7 +21,7 @@ final class ManualSet {
     AppProcess driver = run.any(run.deployment.users()).process();
     String contact = run.any(run.deployment.full()).machine.address().toString();
     var order = new BackupDriver.Order(directory, true, Tolerance.NONE, Integer.MAX_VALUE);
-    boolean isStormy = run.chance(0.3);
+    boolean injectsFaults = run.chance(0.3);
     CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
     run.story.tell(driver.node + " fetches a set");
     // Add the latency of an operator's machine, so that writes happen between the backup's steps.
@@ -34,14 +34,14 @@ final class ManualSet {
                     && flight.message().getClass().getName().contains("AdminMessage"),
             Duration.ofMillis(run.random.nextInt(60)));
     driver.after(
-        isStormy ? run.random.nextInt(600) : 0,
+        injectsFaults ? run.random.nextInt(600) : 0,
         () ->
             driver.then(
                 BackupDriver.write(driver.system, contact, order, new BackupProgress())
                     .handle((written, failure) -> Optional.ofNullable(failure)),
                 end::complete));
-    if (isStormy) {
-      Storm.blow(run);
+    if (injectsFaults) {
+      RandomFaults.inject(run);
       run.service.await();
     }
     if (!run.await(120_000, () -> end.isDone() || !driver.isAlive())) {
@@ -53,7 +53,7 @@ final class ManualSet {
     }
     String why = "there is no set: " + end.join().orElseThrow();
     run.story.tell(why);
-    run.require(isStormy, Invariant.SERVICE_RETURNS, () -> why);
+    run.require(injectsFaults, Invariant.SERVICE_RETURNS, () -> why);
     return Optional.empty();
   }
 }
