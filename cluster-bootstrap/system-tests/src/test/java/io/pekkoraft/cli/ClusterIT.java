@@ -110,7 +110,7 @@ class ClusterIT {
     group.start(first);
     HttpResponse<String> refusal =
         ask(
-            "it refuses, for lack of a leader",
+            "a NoLeader response",
             () -> group.client(first).put("alone", new byte[0]),
             answer -> answer.body().contains("\"outcome\":\"NoLeader\""));
     assertThat(refusal.statusCode()).isEqualTo(503);

@@ -41,7 +41,7 @@ class LostMajorityIT {
       assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
           .endsWith("greeting");
 
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
     }
   }
 }

@@ -129,7 +129,7 @@ final class Manual implements AutoCloseable {
   /** Starts a command in the background. It must be the section's next command. */
   RunningProgram begin(String section, String command) throws IOException {
     List<String> next = commands.getOrDefault(section, List.of());
-    assertThat(next).as("what is still to be typed of '%s'", section).startsWith(command);
+    assertThat(next).as("the remaining commands of '%s'", section).startsWith(command);
     next.remove(0);
     if (next.isEmpty()) {
       commands.remove(section);

@@ -60,7 +60,7 @@ class ManualIT {
       again.awaitOutput(" leads term ");
       RunningProgram d = manual.begin(watch, "bin/run-node d --join");
       assertThat(manual.type("bin/raft add d")).endsWith("d votes");
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
       end(d);
       end(again);
       end(cluster);
@@ -69,7 +69,7 @@ class ManualIT {
       for (String command : List.of("verify", "dump", "stats", "repair --torn-tail")) {
         manual.type("The storage tool", "bin/log-tool " + command + " data/a");
       }
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
+      assertThat(manual.remainingCommands()).as("untested commands").containsOnlyKeys("PostgreSQL");
     }
   }
 
@@ -153,7 +153,7 @@ class ManualIT {
 
       withAutopilot.awaitOutput("d, a standby, votes in its place");
 
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
     }
   }
 
@@ -176,7 +176,7 @@ class ManualIT {
           .contains("what has changed:");
       assertThat(manual.type("Leaders change too often", "bin/raft incident"))
           .contains("c gives no record", "no invariant is violated", "picture: incident-");
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
     }
   }
 
@@ -314,7 +314,7 @@ class ManualIT {
       Waiting.until("the standby makes backups too", () -> backups(there) > 0, there::output);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/run-node a --restore backups standby"))
           .contains("omit --restore");
-      assertThat(manual.remainingCommands()).as("commands that nobody has tried").isEmpty();
+      assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
     }
   }
 }

@@ -245,7 +245,7 @@ class DamagedFileTest {
         atStart.add(() -> Damage.FLIPPED.to(DISK, DATA.resolve("IDENTITY")));
         atStart.add(() -> cluster.machine("a").disk().losePowerAfter(more));
         cluster.start("a");
-        cluster.await("the power goes", Duration.ofSeconds(20), () -> !cluster.isRunning("a"));
+        cluster.await("the power loss", Duration.ofSeconds(20), () -> !cluster.isRunning("a"));
         refusals.clear();
         cluster.start("a");
         cluster.elapse(Duration.ofSeconds(2));

@@ -196,7 +196,7 @@ class StoredDataTest {
                     line -> URLDecoder.decode(line[0], UTF_8),
                     line -> new String(Base64.getDecoder().decode(line[1]), UTF_8)));
     assertThat(expected).hasSizeGreaterThanOrEqualTo(40);
-    Systems.await("all is there of " + group, () -> text(store).equals(expected));
+    Systems.await("all keys of " + group, () -> text(store).equals(expected));
   }
 
   private static Map<String, String> text(KeyValueStore store) {

@@ -126,7 +126,7 @@ class MixedVersionsIT {
             .add("seconds under faults", SECONDS)
             .add("faults", faults.total())
             .add("operations checked", verdict.number(1))
-            .add("additions by sessions and with keys, each once", verdict.number(7))
+            .add("exactly-once increments", verdict.number(7))
             .add("longest request with its retries, ms", longest.toMillis());
     faults.counts().forEach((kind, count) -> figures.add("faults: " + kind, count));
     figures.write();

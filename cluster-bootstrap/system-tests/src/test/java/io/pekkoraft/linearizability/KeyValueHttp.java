@@ -59,7 +59,7 @@ final class KeyValueHttp {
     } else if (request instanceof KeyValueRequest.Delete) {
       http.DELETE();
     } else if (!(request instanceof KeyValueRequest.Get)) {
-      throw new IllegalArgumentException("no node does " + request);
+      throw new IllegalArgumentException("unsupported request: " + request);
     }
     try {
       return answer(request, HTTP.send(http.build(), BodyHandlers.ofString()));

@@ -28,13 +28,13 @@ class LostDiskIT {
 
   private static void awaitVoter(MemberProcesses members, int node) throws Exception {
     assertThat(members.raft(node, MembersIT.PATIENCE, "add", IDS.get(node)))
-        .as("what the member says: %s", Clients.tail(members.log(node)))
+        .as("the member's output: %s", Clients.tail(members.log(node)))
         .contains(IDS.get(node) + " votes");
   }
 
   private static void awaitDataLossDetected(MemberProcesses members, int node) {
     await(
-        "the member is found out",
+        "the data loss is detected",
         members.log(node),
         () -> Files.readString(members.log(node)).contains("comes back as a new one"));
   }

@@ -71,7 +71,7 @@ class MembersIT {
           clients.ask("pause", "pause");
           members.start(next);
           assertThat(members.raft(next, PATIENCE, "replace", IDS.get(old), IDS.get(next)))
-              .as("what the members say: %s", Clients.tail(members.log(next)))
+              .as("the member's output: %s", Clients.tail(members.log(next)))
               .contains(IDS.get(old) + " is no member any more");
           present.remove((Integer) old);
           present.add(next);

@@ -128,8 +128,8 @@ class RealProcessesIT {
             .add("verdicts unknown", verdict.number(4))
             .add("local reads checked", verdict.number(5))
             .add("terms", verdict.number(6))
-            .add("additions by sessions and with keys, each once", verdict.number(7))
-            .add("operations by sessions and with keys, given up", verdict.number(8));
+            .add("exactly-once increments", verdict.number(7))
+            .add("abandoned exactly-once operations", verdict.number(8));
     for (ProcessFaults.Kind kind : ProcessFaults.Kind.values()) {
       Long count = faults.counts().get(kind);
       figures.add(

@@ -120,7 +120,7 @@ class SnapshotTransferIT {
       String newcomer = members.addresses().get(NEWCOMER);
       await("the last value", log, () -> hasLastValue(newcomer));
       assertThat(Files.readAllLines(log).stream().filter(line -> line.contains(BEGUN)))
-          .as("begun once")
+          .as("started transfers")
           .hasSize(1);
     } finally {
       executor.shutdownNow();

@@ -11,8 +11,8 @@ enum Cut {
   FOLLOWER_DEAF("the follower hears nobody", "F", "LF OF"),
   LEADER("the leader and the others do not hear each other", "L", "LF FL LO OL"),
   LEADER_MUTE("nobody hears the leader", "L", "LF LO"),
-  ALL("nobody hears anybody", "LFO", "LF FL LO OL FO OF"),
-  ALL_ONE_WAY("of each two, one does not hear the other", "LFO", "LF FO OL");
+  ALL("all links are cut", "LFO", "LF FL LO OL FO OF"),
+  ALL_ONE_WAY("every link is cut in one direction", "LFO", "LF FO OL");
 
   private final String description;
   private final String cutOff;

@@ -84,7 +84,7 @@ final class WriteMonitor implements AutoCloseable {
 
   /** Waits until all members agree on a leader and acknowledge writes. */
   GroupStatus awaitSettled(Duration patience) throws InterruptedException {
-    GroupStatus settled = await("one leader of all", s -> !s.leader().equals("-"), patience);
+    GroupStatus settled = await("agreement on a leader", s -> !s.leader().equals("-"), patience);
     watch();
     awaitServed(List.of(0, 1, 2), patience);
     return settled;

@@ -79,7 +79,7 @@ record EphemeralKeyWorkload(Run run) implements Workload {
     }
 
     private void requireNotified() {
-      run.require(isNotified, Invariant.HOLDER_LEARNS, () -> "the key " + key + " is gone unnoticed");
+      run.require(isNotified, Invariant.HOLDER_LEARNS, () -> "the key " + key + " is gone, but its holder was not notified");
     }
   }
 }

@@ -124,7 +124,7 @@ final class InterruptedDeletionOperation implements Operation {
             run.require(
                 mark.isEmpty() == plan.toString().contains("'" + NAME + "'"),
                 Invariant.DELETED_STAYS_DELETED,
-                () -> "recover has another opinion on whether " + NAME + " is deleted: " + plan));
+                () -> "the plan and the disk disagree on whether " + NAME + " is deleted: " + plan));
     run.require(
         run.history.era() != lost,
         Invariant.SERVICE_RETURNS,

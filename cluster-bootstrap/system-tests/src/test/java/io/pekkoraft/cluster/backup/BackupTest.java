@@ -111,7 +111,7 @@ class BackupTest {
 
       RaftGroup again = start(systems, "a", "");
       assertThat(Systems.count(again, "order 5")).as("without order 4").isEqualTo(4);
-      assertThat(once(again)).as("its session knows it").isEqualTo(first);
+      assertThat(once(again)).as("the deduplicated command").isEqualTo(first);
 
       RaftGroup old = start(systems, "b", "");
       Systems.await("b takes no part", () -> status(old).role() == RaftStatus.Role.FAILED);
@@ -159,11 +159,11 @@ class BackupTest {
     try (Systems systems = new Systems(directory, "a")) {
       String schedule = "pekko-raft.backup { every = 1 s, directory = \"%s\" }".formatted(backups);
       RaftGroup a = start(systems, "a", schedule);
-      Systems.await("it says so", () -> status(a).reason().contains("no backup was written"));
+      Systems.await("the failure is reported", () -> status(a).reason().contains("no backup was written"));
       assertThat(status(a).reason()).contains("there is no such directory");
 
       Files.createDirectory(backups);
-      Systems.await("it is well", () -> status(a).reason().isEmpty());
+      Systems.await("the report is cleared", () -> status(a).reason().isEmpty());
       assertThat(files(backups)).isNotEmpty();
     }
   }
@@ -186,7 +186,7 @@ class BackupTest {
         Systems others = new Systems(directory.resolve("others"), "a")) {
       RaftGroup a = start(systems, "a", "");
       Systems.count(a, "order 1");
-      Systems.await("it leads", () -> a.leadership() != null);
+      Systems.await("the member leads", () -> a.leadership() != null);
       BackupSchedule schedule =
           new BackupSchedule(
               GroupLogs.unlimited(),
@@ -217,10 +217,10 @@ class BackupTest {
           .restore(NodeId.of("a"), "trial", others.data("a"), false, new Random(1)::nextLong);
       RaftGroup trial = start(others, "a", "pekko-raft.node.cluster = trial");
       assertThat(Systems.count(trial, "order 2")).isEqualTo(2);
-      assertThat(Systems.count(a, "order 3")).as("it goes on by itself").isEqualTo(2);
+      assertThat(Systems.count(a, "order 3")).as("the original group's count").isEqualTo(2);
 
       List<Path> own = files(backups);
-      Systems.await("it leads", () -> trial.leadership() != null);
+      Systems.await("the member leads", () -> trial.leadership() != null);
       var same = new BackupSchedule.Settings(Duration.ofHours(1), backups, 2);
       new BackupSchedule(
               GroupLogs.unlimited(),
@@ -259,7 +259,7 @@ class BackupTest {
     List<Long> tried = new ArrayList<>();
     try (Systems systems = new Systems(directory, "a")) {
       RaftGroup a = start(systems, "a", "");
-      Systems.await("it leads", () -> a.leadership() != null);
+      Systems.await("the member leads", () -> a.leadership() != null);
       InvocationHandler fullDisk =
           (proxy, method, arguments) -> {
             if (!method.getName().equals("incrementalBackup")) {
@@ -290,7 +290,7 @@ class BackupTest {
 
   /** Runs an hourly schedule that keeps two backups. Returns its last report, empty on success. */
   private static String schedule(RaftGroup group, Path backups, int firstHour, int lastHour) {
-    Systems.await("it leads", () -> group.leadership() != null);
+    Systems.await("the member leads", () -> group.leadership() != null);
     AtomicLong hours = new AtomicLong(firstHour);
     List<String> said = new ArrayList<>();
     BackupSchedule schedule =
@@ -344,7 +344,7 @@ class BackupTest {
       restore(0, before.get(0), "--into", systems.data("a"), "--id", "a", "--replace");
 
       assertThat(schedule(start(systems, "a", ""), backups, 3, 6))
-          .as("they are no trouble")
+          .as("the schedule's report")
           .isEmpty();
       List<Path> all = files(backups);
       assertThat(all).hasSize(4).containsAll(before);
