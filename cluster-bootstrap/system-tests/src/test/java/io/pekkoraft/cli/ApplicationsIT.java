@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the packaged jars of the applications in {@code examples} that embed a member. They run first on this JVM, then on each one listed in {@code -Dapplications.java=/path/to/java,/another/java}, always with the same data directories: {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=ApplicationsIT}. */
+/**
+ * Runs the packaged jars of the applications in {@code examples} that embed a member. They run
+ * first on this JVM, then on each one listed in {@code
+ * -Dapplications.java=/path/to/java,/another/java}, always with the same data directories: {@code
+ * mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=ApplicationsIT}.
+ */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 @Tag("extended")
 @Tag("applications")

@@ -84,7 +84,10 @@ final class CartsDatabase implements AutoCloseable {
     return Integer.parseInt(server.query("SELECT COUNT(*) FROM " + table));
   }
 
-  /** Changes the name of a cart's product X to the empty string, which the HTTP routes would reject. In CBOR, 6158 is "X" and 60 is "". */
+  /**
+   * Changes the name of a cart's product X to the empty string, which the HTTP routes would reject.
+   * In CBOR, 6158 is "X" and 60 is "".
+   */
   void removeNameOfX(String persistenceId) {
     server.query(
         """

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests three server processes with real disks and sockets. The tests share one group and run in order. Each starts with three running nodes that hold all acknowledged writes. */
+/**
+ * Tests three server processes with real disks and sockets. The tests share one group and run in
+ * order. Each starts with three running nodes that hold all acknowledged writes.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy
@@ -102,8 +105,7 @@ class ClusterIT {
 
   @Test
   @Order(2)
-  void killing_all_nodes_loses_no_data_and_a_lone_node_rejects_writes()
-      throws Exception {
+  void killing_all_nodes_loses_no_data_and_a_lone_node_rejects_writes() throws Exception {
     load("before all were killed");
     ProcessGroup.IDS.forEach(group::kill);
     String first = ProcessGroup.IDS.get(0);
@@ -137,7 +139,8 @@ class ClusterIT {
     Path listsB = configuration(ProcessGroup.entry("b", port, httpPort));
     assertStartFails(CONFIGURATION, "to the node 'c', not 'b'", "b", listsB, group.data(victim));
     Path shared = group.configuration();
-    assertStartFails(CONFIGURATION, "Address already in use", "a", shared, directory.resolve("port"));
+    assertStartFails(
+        CONFIGURATION, "Address already in use", "a", shared, directory.resolve("port"));
     Path byOperator = directory.resolve("by-operator.conf");
     Files.writeString(
         byOperator, Files.readString(shared) + "\npekko-raft.node.readmission = by-operator\n");
@@ -256,7 +259,10 @@ class ClusterIT {
     remember(loader, pairs);
   }
 
-  /** Writes batches and records them in {@code pairs}. One more batch follows once {@code over} is set. */
+  /**
+   * Writes batches and records them in {@code pairs}. One more batch follows once {@code over} is
+   * set.
+   */
   private static CompletableFuture<Void> loadUntil(
       AtomicBoolean over, String name, Loader loader, Map<String, byte[]> pairs) {
     return CompletableFuture.runAsync(

@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process exits after a fatal startup error, even if its actor system is already running. {@code RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either is sufficient, so the test fails only if both miss the error. */
+/**
+ * A process exits after a fatal startup error, even if its actor system is already running. {@code
+ * RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either is
+ * sufficient, so the test fails only if both miss the error.
+ */
 @Tag("slow")
 class ErrorAtStartIT {
   private static final int UNEXPECTED = 1;

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the arguments that the scripts pass to Java, using a fake {@code java} that prints them. */
+/**
+ * Tests the arguments that the scripts pass to Java, using a fake {@code java} that prints them.
+ */
 class JavaNodeScriptTest {
   private static final List<String> VARIABLES =
       List.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");

@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a Kubernetes API server accepts the manual's manifests, with strict validation and at the Pod Security level {@code restricted}. {@code -Draft.kubernetes=DIR} names the directory with {@code etcd}, {@code kube-apiserver} and {@code kubectl}. */
+/**
+ * Checks that a Kubernetes API server accepts the manual's manifests, with strict validation and at
+ * the Pod Security level {@code restricted}. {@code -Draft.kubernetes=DIR} names the directory with
+ * {@code etcd}, {@code kube-apiserver} and {@code kubectl}.
+ */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
 @Tag("machine")

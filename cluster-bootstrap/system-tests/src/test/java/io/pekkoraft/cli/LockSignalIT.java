@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code raft lock} as a process that gets SIGTERM. */
 @Tag("slow")
 class LockSignalIT {
-  /** A child that ignores SIGTERM and runs until its file is deleted. Its parent shell exits on SIGTERM. */
+  /**
+   * A child that ignores SIGTERM and runs until its file is deleted. Its parent shell exits on
+   * SIGTERM.
+   */
   private static final String WORKER =
       "(trap '' TERM; echo runs; while [ -e \"$0\" ]; do sleep 0.1; done) & wait";
 

@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs the shell commands of a manual page in a separate directory with a copy of the project's {@code bin}. A test names each command in page order, and fails if the page shows a different one. */
+/**
+ * Runs the shell commands of a manual page in a separate directory with a copy of the project's
+ * {@code bin}. A test names each command in page order, and fails if the page shows a different
+ * one.
+ */
 final class Manual implements AutoCloseable {
   private static final Path PROJECT = Checkout.ROOT;
   private static final int PORTS = 12;
@@ -52,7 +56,10 @@ final class Manual implements AutoCloseable {
     Files.writeString(bin.resolve("java-node"), javaNode()); // it stays executable
   }
 
-  /** Returns a replacement for {@code bin/java-node} that skips the build, and uses the test's class path, free ports and long timeouts. */
+  /**
+   * Returns a replacement for {@code bin/java-node} that skips the build, and uses the test's class
+   * path, free ports and long timeouts.
+   */
   private String javaNode() {
     return """
     #!/usr/bin/env bash

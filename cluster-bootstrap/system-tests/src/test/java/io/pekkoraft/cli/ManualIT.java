@@ -37,8 +37,7 @@ class ManualIT {
   }
 
   @Test
-  void the_quick_start_of_the_readme_works_and_the_log_tool_reads_its_data()
-      throws Exception {
+  void the_quick_start_of_the_readme_works_and_the_log_tool_reads_its_data() throws Exception {
     try (Manual manual = new Manual("README.md", directory)) {
       String tryIt = "Try it";
       RunningProgram cluster = manual.begin(tryIt, "bin/run-cluster");

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's dashboard queries and alert rules on a Prometheus server. {@code -Draft.prometheus=DIR} names the directory with {@code prometheus}. */
+/**
+ * Runs the manual's dashboard queries and alert rules on a Prometheus server. {@code
+ * -Draft.prometheus=DIR} names the directory with {@code prometheus}.
+ */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.prometheus", matches = ".+")
 @Tag("machine")

@@ -91,7 +91,9 @@ class TutorialIT {
     manual.substitute("java -cp", "'" + java + "' -Xmx160m -XX:TieredStopAtLevel=1 -cp");
   }
 
-  /** Sends a request, and retries if it times out on a busy machine. All requests are idempotent. */
+  /**
+   * Sends a request, and retries if it times out on a busy machine. All requests are idempotent.
+   */
   private void ask(String id, String request) throws IOException {
     String reply = reply(id, request);
     for (int retries = 0; retries < 10 && reply.startsWith(FAILED); retries++) {

@@ -152,7 +152,9 @@ class DamagedFileTest {
     }
   }
 
-  /** Each member detects the damage at startup, and sets its data aside before an operator can act. */
+  /**
+   * Each member detects the damage at startup, and sets its data aside before an operator can act.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"IDENTITY", "journal/store"})
   void if_all_members_are_damaged_the_groups_are_recovered_from_the_set_aside_data(

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 class DeadLettersTest {
 
   @Test
-  void protocol_messages_are_not_logged_as_dead_letters()
-      throws ClassNotFoundException {
+  void protocol_messages_are_not_logged_as_dead_letters() throws ClassNotFoundException {
     Config bindings =
         ConfigFactory.defaultReference().getConfig("pekko.actor.serialization-bindings");
     List<String> messageTypes = new ArrayList<>();

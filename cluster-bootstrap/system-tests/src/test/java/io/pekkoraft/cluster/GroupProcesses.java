@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
-/** Runs three {@link ManyGroupsProcess}es, each with one member of every group, and optionally an {@link IdleClientsProcess}. A process starts a group when it is first asked about that group. */
+/**
+ * Runs three {@link ManyGroupsProcess}es, each with one member of every group, and optionally an
+ * {@link IdleClientsProcess}. A process starts a group when it is first asked about that group.
+ */
 final class GroupProcesses implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c");
   static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -146,11 +146,15 @@ class RemoteToolTest {
     }
   }
 
-  /** The groups sleep to keep the test stable. After a pause of two seconds, an awake member is reported as degraded until its next heartbeat, whereas a sleeping member is not. */
+  /**
+   * The groups sleep to keep the test stable. After a pause of two seconds, an awake member is
+   * reported as degraded until its next heartbeat, whereas a sleeping member is not.
+   */
   @Test
   void the_groups_command_summarizes_many_groups_and_lists_unhealthy_ones_first() {
     try (Systems systems = new Systems(temp, "a")) {
-      ActorSystem<Void> system = systems.start("a", LOG_WARNINGS + "pekko-raft.sleep.after = 100 ms");
+      ActorSystem<Void> system =
+          systems.start("a", LOG_WARNINGS + "pekko-raft.sleep.after = 100 ms");
       Sleepers sleepers = new Sleepers(new AtomicInteger());
       NodeObservers.add(system, (group, self) -> sleepers);
       PekkoRaft raft = PekkoRaft.get(system);
@@ -273,7 +277,8 @@ class RemoteToolTest {
         Socket nobody = new Socket();
         ServerSocket silent = new ServerSocket(0, 5, loopback)) {
       nobody.bind(new InetSocketAddress(loopback, 0)); // Reserves the port without listening.
-      assertRefused("nobody can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LIST_MEMBERS));
+      assertRefused(
+          "nobody can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LIST_MEMBERS));
       assertRefused("NAME@127.0.0.1:", raft("127.0.0.1:" + silent.getLocalPort(), LIST_MEMBERS));
 
       systems.start("a", LOG_WARNINGS); // Pekko without pekko-raft
@@ -308,7 +313,8 @@ class RemoteToolTest {
 
   /** Tries to remove a member. Callers retry, because a busy machine can cause an election. */
   private static boolean isRemoved(DistantMember by, NodeId who, Duration timeout) {
-    Configuration present = by.status("counter", timeout).toCompletableFuture().join().configuration();
+    Configuration present =
+        by.status("counter", timeout).toCompletableFuture().join().configuration();
     return present.member(who) == null
         || by.changeMembers("counter", present, present.without(who), timeout)
                 .toCompletableFuture()

@@ -45,7 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The current build opens the data directories of three crashed nodes of earlier releases. {@code src/test/compatibility/StoredData.java} created the directories and shows their contents. */
+/**
+ * The current build opens the data directories of three crashed nodes of earlier releases. {@code
+ * src/test/compatibility/StoredData.java} created the directories and shows their contents.
+ */
 @Tag("slow")
 class StoredDataTest {
   private static final List<String> IDS = List.of("a", "b", "c");

@@ -130,7 +130,11 @@ class StoredGroupsTest {
     }
   }
 
-  /** Since 0.4.0, the baselines store a size limit for idempotency keys. Their keys fill less than a quarter of the configured 2 MiB, so that setting takes effect only if the group has read the stored limit. */
+  /**
+   * Since 0.4.0, the baselines store a size limit for idempotency keys. Their keys fill less than a
+   * quarter of the configured 2 MiB, so that setting takes effect only if the group has read the
+   * stored limit.
+   */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;
     Systems.await(

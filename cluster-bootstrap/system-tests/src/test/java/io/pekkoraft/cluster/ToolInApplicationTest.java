@@ -38,7 +38,8 @@ class ToolInApplicationTest {
   @TempDir Path work;
 
   @Test
-  void the_tool_needs_no_application_variables_and_starts_no_application_extensions() throws Exception {
+  void the_tool_needs_no_application_variables_and_starts_no_application_extensions()
+      throws Exception {
     Files.writeString(resources.resolve("application.conf"), APPLICATION);
     Files.writeString(
         resources.resolve("reference.conf"), "pekko.library-extensions += shop.FailsToLoad");
@@ -59,7 +60,8 @@ class ToolInApplicationTest {
   }
 
   @Test
-  void the_tool_uses_the_configured_certificate_and_host_and_reports_a_missing_variable() throws Exception {
+  void the_tool_uses_the_configured_certificate_and_host_and_reports_a_missing_variable()
+      throws Exception {
     Certificates certificates = new Certificates(Files.createDirectory(temp.resolve("keys")));
     certificates.create("shop", "dns:localhost");
     String engine = "pekko.remote.artery.ssl.config-ssl-engine";

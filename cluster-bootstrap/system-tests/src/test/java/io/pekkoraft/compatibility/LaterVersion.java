@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import javax.tools.ToolProvider;
 
-/** Builds a simulated future version by patching the current source. That version appends fields to every message, has an additional feature, and uses a newer transport protocol. */
+/**
+ * Builds a simulated future version by patching the current source. That version appends fields to
+ * every message, has an additional feature, and uses a newer transport protocol.
+ */
 final class LaterVersion {
   private static final Path SOURCE = Checkout.file("node/src/main/java/io/pekkoraft");
 

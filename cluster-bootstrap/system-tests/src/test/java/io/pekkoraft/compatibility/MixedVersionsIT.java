@@ -25,9 +25,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs members of several versions in one group, and upgrades them one by one under client load. The versions are the newest release, the current build with and without the feature {@code results}, and a {@link LaterVersion}.
-*
-* <p>{@code -Draft.versions.seconds=N} first injects faults for N seconds. Each fault hits one member, and each restart uses a random version. */
+/**
+ * Runs members of several versions in one group, and upgrades them one by one under client load.
+ * The versions are the newest release, the current build with and without the feature {@code
+ * results}, and a {@link LaterVersion}.
+ *
+ * <p>{@code -Draft.versions.seconds=N} first injects faults for N seconds. Each fault hits one
+ * member, and each restart uses a random version.
+ */
 @Tag("extended")
 class MixedVersionsIT {
   private static final long SECONDS = Long.getLong("raft.versions.seconds", 0);
@@ -114,7 +119,9 @@ class MixedVersionsIT {
     Report worst = clients.ask("worst", "worst");
     Duration longest = Duration.ofNanos(worst.number(0));
     System.out.println(fault + "; longest request so far: " + longest.toMillis() + " ms");
-    assertThat(longest).as("longest request after %s%s", fault, clients.outputTail()).isLessThan(LONGEST);
+    assertThat(longest)
+        .as("longest request after %s%s", fault, clients.outputTail())
+        .isLessThan(LONGEST);
     assertThat(worst.number(1)).as("violations after %s%s", fault, clients.outputTail()).isZero();
   }
 

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that released enums, sealed types and records have not grown. An added constant, case or component breaks a user's exhaustive {@code switch} or record pattern. japicmp checks the rest of these types, but treats additions as compatible.
+ * Checks that released enums, sealed types and records have not grown. An added constant, case or
+ * component breaks a user's exhaustive {@code switch} or record pattern. japicmp checks the rest of
+ * these types, but treats additions as compatible.
  *
  * <p>A sealed type that was released with an internal case may gain further internal cases, because
  * a program that keeps to the API cannot name all of its cases.
@@ -75,7 +77,10 @@ class OfferedTypesTest {
           "testkit.Asked",
           "testkit.Counters$Kind");
 
-  /** Returns the incompatible changes made up to 0.3.0. Do not extend these lists: put new values and cases into a new type. */
+  /**
+   * Returns the incompatible changes made up to 0.3.0. Do not extend these lists: put new values
+   * and cases into a new type.
+   */
   private static List<String> knownBreaks(Release release) {
     List<String> names = new ArrayList<>();
     if (release == Release.V0_1_0) {
@@ -112,8 +117,7 @@ class OfferedTypesTest {
   }
 
   @Test
-  void each_type_with_a_known_break_is_covered_by_a_later_baseline()
-      throws Exception {
+  void each_type_with_a_known_break_is_covered_by_a_later_baseline() throws Exception {
     Set<String> fixed = partsByType(Release.V0_3_0).keySet();
     for (Release release : Release.values()) {
       assertThat(knownBreaks(release)).isSubsetOf(fixed);

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** A state machine with timers, effects and two versions that records all its input. The stored baselines were written with it, so its commands and snapshots must not change. */
+/**
+ * A state machine with timers, effects and two versions that records all its input. The stored
+ * baselines were written with it, so its commands and snapshots must not change.
+ */
 public final class Orders implements StateMachine {
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final Function<String, CompletionStage<?>> effects;

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces a member of a 0.3.0 cluster with placed partitions, using the current manual and {@code raft} tool, and then kills one more node. The carts sample cannot run on that release. */
+/**
+ * Replaces a member of a 0.3.0 cluster with placed partitions, using the current manual and {@code
+ * raft} tool, and then kills one more node. The carts sample cannot run on that release.
+ */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {

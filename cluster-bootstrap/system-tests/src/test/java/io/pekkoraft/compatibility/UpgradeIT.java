@@ -208,7 +208,11 @@ class UpgradeIT {
     checkCarts(0);
   }
 
-  /** An arbiter of 0.3.0 expels a silent node after 1.6 s. While any voter runs that version, upgraded nodes must therefore stop their entities within that time. An upgraded arbiter applies the longer timeout to nodes of both versions. */
+  /**
+   * An arbiter of 0.3.0 expels a silent node after 1.6 s. While any voter runs that version,
+   * upgraded nodes must therefore stop their entities within that time. An upgraded arbiter applies
+   * the longer timeout to nodes of both versions.
+   */
   @Test
   @Tag("extended")
   void nodes_keep_the_downing_timeouts_of_0_3_0_until_the_last_voter_is_upgraded()

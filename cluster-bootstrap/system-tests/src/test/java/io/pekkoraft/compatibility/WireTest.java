@@ -52,13 +52,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the wire format stays compatible between versions. {@code src/test/compatibility/wire.txt} has an example of every message as the current build encodes it, and {@code -Draft.wire.record=true} regenerates that file. Each release has a frozen copy. {@code docs/format.md} lists the permitted changes. */
+/**
+ * Checks that the wire format stays compatible between versions. {@code
+ * src/test/compatibility/wire.txt} has an example of every message as the current build encodes it,
+ * and {@code -Draft.wire.record=true} regenerates that file. Each release has a frozen copy. {@code
+ * docs/format.md} lists the permitted changes.
+ */
 class WireTest {
   private static final String FILE = "wire.txt";
   private static final Path RECORDED = Release.newest().baselines().resolveSibling(FILE);
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Functions that decode and re-encode a message, keyed by the first word of the example's name. */
+  /**
+   * Functions that decode and re-encode a message, keyed by the first word of the example's name.
+   */
   private static final Map<String, UnaryOperator<byte[]>> KINDS =
       Map.ofEntries(
           entry("member", encoded -> reencode(new EnvelopeSerializer(), encoded)),
@@ -80,7 +87,10 @@ class WireTest {
   /** The kinds without a frame and checksum. */
   private static final List<String> PLAIN = List.of("question", "answer", "head");
 
-  /** Messages that omit their last field if it is 0. A later version writes it before any new fields. */
+  /**
+   * Messages that omit their last field if it is 0. A later version writes it before any new
+   * fields.
+   */
   private static final List<String> SHORTENED =
       List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
 

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Measures the disk's baseline latency by flushing 4 KiB to the members' disk 50 times a second. Reports {@code flushed AT NANOS}, measured from the time at which the flush was due. */
+/**
+ * Measures the disk's baseline latency by flushing 4 KiB to the members' disk 50 times a second.
+ * Reports {@code flushed AT NANOS}, measured from the time at which the flush was due.
+ */
 final class BareFlushes implements AutoCloseable {
   private static final long EVERY_NANOS = 20_000_000;
 

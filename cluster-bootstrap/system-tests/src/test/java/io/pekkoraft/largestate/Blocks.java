@@ -18,7 +18,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state machine whose state is an append-only file, so a capture only has to record the file's length. A four-byte command appends the block with that number. Any other command is appended as it is.
+ * A state machine whose state is an append-only file, so a capture only has to record the file's
+ * length. A four-byte command appends the block with that number. Any other command is appended as
+ * it is.
  *
  * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until the next
  * command is applied. That is an upper bound: it includes the wait for that command.

@@ -12,7 +12,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A loopback TCP proxy that delays all bytes in both directions. It runs in its own process and retains little memory, because a garbage collection would pause all links. */
+/**
+ * A loopback TCP proxy that delays all bytes in both directions. It runs in its own process and
+ * retains little memory, because a garbage collection would pause all links.
+ */
 final class DelayedPort {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Blocks} that survive a restart. A second file stores the committed length and log position. */
+/**
+ * {@link Blocks} that survive a restart. A second file stores the committed length and log
+ * position.
+ */
 final class DurableBlocks extends Blocks implements DurableState {
   private final Path committed;
 

@@ -18,7 +18,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/** Sends the requests of {@link LargeJournal}. Persistence ids are numbered, and have one event each. */
+/**
+ * Sends the requests of {@link LargeJournal}. Persistence ids are numbered, and have one event
+ * each.
+ */
 final class JournalLoad {
   /** The events are random bytes, so the store cannot compress them. */
   static final int EVENT_BYTES = 1000;

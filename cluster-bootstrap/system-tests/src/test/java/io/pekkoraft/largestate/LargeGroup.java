@@ -24,7 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs three founders and a newcomer as processes, with a round-trip time of 10 ms between them. */
+/**
+ * Runs three founders and a newcomer as processes, with a round-trip time of 10 ms between them.
+ */
 final class LargeGroup implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(5);
   static final Duration ROUND_TRIP = Duration.ofMillis(10);
@@ -62,10 +64,13 @@ final class LargeGroup implements AutoCloseable {
   final List<Member> guests = List.of(new Member("e"), new Member("f"), new Member("g"));
 
   /**
-   * @param newcomerDirectory the directory for the newcomer's data and state, possibly on another disk
-   * @param heap the heap size of each member. Members also inherit the {@code pekko-raft.*} system properties.
+   * @param newcomerDirectory the directory for the newcomer's data and state, possibly on another
+   *     disk
+   * @param heap the heap size of each member. Members also inherit the {@code pekko-raft.*} system
+   *     properties.
    */
-  LargeGroup(Path directory, Path newcomerDirectory, StateKind kind, String heap) throws IOException {
+  LargeGroup(Path directory, Path newcomerDirectory, StateKind kind, String heap)
+      throws IOException {
     this.directory = Files.createDirectories(directory);
     this.newcomerDirectory = newcomerDirectory;
     this.kind = kind;
@@ -291,7 +296,9 @@ final class LargeGroup implements AutoCloseable {
       }
     }
 
-    /** Counts the distinct snapshots that this member began to fetch from members that still run. */
+    /**
+     * Counts the distinct snapshots that this member began to fetch from members that still run.
+     */
     long fetches() throws IOException {
       return Files.readAllLines(log()).stream()
           .filter(line -> line.contains("fetches the snapshot up to "))

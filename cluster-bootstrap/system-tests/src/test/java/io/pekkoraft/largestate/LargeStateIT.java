@@ -13,7 +13,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests members whose state on disk exceeds their 256 MiB of heap, under 5 MB/s of writes. The leader is killed while a new member catches up. {@code LargeStateBenchmark} measures the write latency.
+ * Tests members whose state on disk exceeds their 256 MiB of heap, under 5 MB/s of writes. The
+ * leader is killed while a new member catches up. {@code LargeStateBenchmark} measures the write
+ * latency.
  *
  * <p>It runs only with {@code -Draft.state.mib=N}, 256 or more, and needs 25 times that on disk.
  */
@@ -51,7 +53,9 @@ class LargeStateIT {
     }
   }
 
-  /** Fills the group. Afterwards the log is compacted, no snapshot is due, and writes are running. */
+  /**
+   * Fills the group. Afterwards the log is compacted, no snapshot is due, and writes are running.
+   */
   private void fill(LargeGroup group) throws Exception {
     group.found(MIB);
     expected.addBlocks(MIB);

@@ -24,7 +24,9 @@ import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A member process that executes commands from {@link LargeGroup} until standard input is closed. */
+/**
+ * A member process that executes commands from {@link LargeGroup} until standard input is closed.
+ */
 final class LargeStateMember {
   private static final int AT_ONCE = 2048;
 

@@ -11,7 +11,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a snapshot, a join and a restart with the number of keys in {@code -Draft.state.keys=1000000}, and with a tenth of that number. {@code ManyKeysBenchmark} times the same steps. */
+/**
+ * Tests a snapshot, a join and a restart with the number of keys in {@code
+ * -Draft.state.keys=1000000}, and with a tenth of that number. {@code ManyKeysBenchmark} times the
+ * same steps.
+ */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")
 @Tag("journal")

@@ -7,7 +7,10 @@ import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Writes 5 MB/s while its member leads, without waiting for replies. Reports {@code written AT NANOS} or {@code failed AT NANOS OUTCOME}, measured from the time at which the write was due. */
+/**
+ * Writes 5 MB/s while its member leads, without waiting for replies. Reports {@code written AT
+ * NANOS} or {@code failed AT NANOS OUTCOME}, measured from the time at which the write was due.
+ */
 final class SteadyWrites {
   static final int BYTES = 10_000;
   private static final long EVERY_NANOS = 2_000_000;

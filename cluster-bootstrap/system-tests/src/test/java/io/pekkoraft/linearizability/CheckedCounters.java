@@ -11,7 +11,11 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Records counter operations and checks their linearizability. A duplicated or lost increment shows in all later values. When a counter is retired, it is read once more and its history is checked. Thread-safe. */
+/**
+ * Records counter operations and checks their linearizability. A duplicated or lost increment shows
+ * in all later values. When a counter is retired, it is read once more and its history is checked.
+ * Thread-safe.
+ */
 final class CheckedCounters {
   private static final int OPERATIONS_OF_A_COUNTER = 300;
   private static final int OPEN_OF_A_COUNTER = 8;

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Records key-value operations and checks their linearizability. A retired key's history is checked and discarded when its last operation ends, so that a test can run for hours. Thread-safe. */
+/**
+ * Records key-value operations and checks their linearizability. A retired key's history is checked
+ * and discarded when its last operation ends, so that a test can run for hours. Thread-safe.
+ */
 final class CheckedKeys {
   private static final int OPERATIONS_OF_A_KEY = 300;
   private static final int OPEN_OF_A_KEY = 8;

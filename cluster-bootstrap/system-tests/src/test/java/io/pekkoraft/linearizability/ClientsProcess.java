@@ -26,20 +26,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
-* Runs clients in a separate process, which can be placed in the nodes' network. The clients send requests to random nodes, and their histories are checked. The process answers these commands until standard input is closed:
-*
-* <ul>
-* <li>{@code leader}: reports the leader's id, or {@code -}.
-* <li>{@code acknowledged}: counts the acknowledged operations.
-* <li>{@code additions}: counts the acknowledged exactly-once increments.
-* <li>{@code restarts N}: records that node N was killed. Send it before the restart.
-* <li>{@code use N...}: restricts the clients to these nodes.
-* <li>{@code pause}: reports the longest gap between replies, in ns, since the last such command.
-* <li>{@code ready}: counts the nodes that have caught up.
-* <li>{@code worst}: reports the highest latency since all nodes were ready, in ns and including retries, and the number of violations.
-* <li>{@code stop}: stops the clients and reports the verdict.
-* </ul>
-*/
+ * Runs clients in a separate process, which can be placed in the nodes' network. The clients send
+ * requests to random nodes, and their histories are checked. The process answers these commands
+ * until standard input is closed:
+ *
+ * <ul>
+ *   <li>{@code leader}: reports the leader's id, or {@code -}.
+ *   <li>{@code acknowledged}: counts the acknowledged operations.
+ *   <li>{@code additions}: counts the acknowledged exactly-once increments.
+ *   <li>{@code restarts N}: records that node N was killed. Send it before the restart.
+ *   <li>{@code use N...}: restricts the clients to these nodes.
+ *   <li>{@code pause}: reports the longest gap between replies, in ns, since the last such command.
+ *   <li>{@code ready}: counts the nodes that have caught up.
+ *   <li>{@code worst}: reports the highest latency since all nodes were ready, in ns and including
+ *       retries, and the number of violations.
+ *   <li>{@code stop}: stops the clients and reports the verdict.
+ * </ul>
+ */
 final class ClientsProcess {
   /** Longer than a node takes to reply, even if the reply is "outcome unknown". */
   static final Duration TIMEOUT = Duration.ofMillis(2_500);
@@ -76,7 +79,8 @@ final class ClientsProcess {
   }
 
   /**
-   * @param arguments the seed, the number of plain clients, the number of session clients, this process's host, each node's HTTP {@code host:port}, and each node's actor system address
+   * @param arguments the seed, the number of plain clients, the number of session clients, this
+   *     process's host, each node's HTTP {@code host:port}, and each node's actor system address
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     List<String> words = List.of(arguments);
@@ -173,7 +177,6 @@ final class ClientsProcess {
     return "-";
   }
 
-
   /** A client that runs one operation at a time. */
   private final class OneClient implements Runnable {
     private final String name;
@@ -183,7 +186,9 @@ final class ClientsProcess {
     private int node;
     private long values;
 
-    /** The number of consecutive unanswered requests. Latency is measured from the first of them. */
+    /**
+     * The number of consecutive unanswered requests. Latency is measured from the first of them.
+     */
     private int unanswered;
 
     private long begunNanos;
@@ -265,7 +270,6 @@ final class ClientsProcess {
       started.shown(local);
     }
   }
-
 
   private void judge() throws InterruptedException {
     stopped = true;

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks linearizability, like {@link MembersIT}, while a member restarts with a lost, stale or damaged disk, and while the group grows and shrinks. */
+/**
+ * Checks linearizability, like {@link MembersIT}, while a member restarts with a lost, stale or
+ * damaged disk, and while the group grows and shrinks.
+ */
 @Tag("extended")
 class LostDiskIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e");
@@ -96,8 +99,7 @@ class LostDiskIT {
   }
 
   @Test
-  void under_load_a_member_recovers_automatically_from_a_flipped_bit_in_its_log()
-      throws Exception {
+  void under_load_a_member_recovers_automatically_from_a_flipped_bit_in_its_log() throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
         MemberProcesses members = new MemberProcesses(IDS, FOUNDERS, directory, network)) {
       for (int node = 0; node < FOUNDERS; node++) {

@@ -221,7 +221,10 @@ public final class MemberProcesses implements AutoCloseable {
     }
   }
 
-  /** Flips a bit in the newest record of a node's log. The node may be running, since it does not read that record before its next start. */
+  /**
+   * Flips a bit in the newest record of a node's log. The node may be running, since it does not
+   * read that record before its next start.
+   */
   void damageLog(int node) throws IOException {
     Path segment = newestSegment(data(node).resolve("journal"));
     String text = Files.readString(segment, StandardCharsets.ISO_8859_1);

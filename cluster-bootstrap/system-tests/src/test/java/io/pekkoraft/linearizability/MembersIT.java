@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces every member under client load and 5% packet loss. Checks that the clients' history is linearizable and that pauses are short. Each member is a process in its own network namespace. */
+/**
+ * Replaces every member under client load and 5% packet loss. Checks that the clients' history is
+ * linearizable and that pauses are short. Each member is a process in its own network namespace.
+ */
 @Tag("extended")
 class MembersIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e", "f");

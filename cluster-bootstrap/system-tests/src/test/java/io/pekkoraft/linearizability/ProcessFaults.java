@@ -87,7 +87,8 @@ public final class ProcessFaults {
   }
 
   /**
-   * Injects one fault, and returns after undoing it. The first rounds use each kind in turn, so that a short run covers all kinds.
+   * Injects one fault, and returns after undoing it. The first rounds use each kind in turn, so
+   * that a short run covers all kinds.
    *
    * @return a description of the fault
    */

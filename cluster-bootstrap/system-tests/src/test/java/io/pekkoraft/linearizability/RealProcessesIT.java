@@ -21,16 +21,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
-* Kills, pauses and partitions server processes under client load. Checks that the clients' history is linearizable and that the members converge. Partitions need permission to create network namespaces. The options are:
-*
-* <ul>
-* <li>{@code -Draft.processes.seconds=N}: the duration
-* <li>{@code -Draft.processes.members=3,5}: the group sizes to test
-* <li>{@code -Draft.processes.seed=S}: the seed for the faults
-* <li>{@code -Draft.processes.progress=N}: the number of operations between most faults
-* <li>{@code -Draft.processes.additions=N}: the minimum number of exactly-once increments
-* </ul>
-*/
+ * Kills, pauses and partitions server processes under client load. Checks that the clients' history
+ * is linearizable and that the members converge. Partitions need permission to create network
+ * namespaces. The options are:
+ *
+ * <ul>
+ *   <li>{@code -Draft.processes.seconds=N}: the duration
+ *   <li>{@code -Draft.processes.members=3,5}: the group sizes to test
+ *   <li>{@code -Draft.processes.seed=S}: the seed for the faults
+ *   <li>{@code -Draft.processes.progress=N}: the number of operations between most faults
+ *   <li>{@code -Draft.processes.additions=N}: the minimum number of exactly-once increments
+ * </ul>
+ */
 @Tag("extended")
 class RealProcessesIT {
   private static final int SECONDS = Integer.getInteger("raft.processes.seconds", 30);

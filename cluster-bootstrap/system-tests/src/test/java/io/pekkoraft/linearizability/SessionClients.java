@@ -17,7 +17,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Clients whose requests take effect once despite retries. Half use sessions of a {@link DistantGroup}, and half send HTTP requests with an {@code Idempotency-Key} to random nodes. */
+/**
+ * Clients whose requests take effect once despite retries. Half use sessions of a {@link
+ * DistantGroup}, and half send HTTP requests with an {@code Idempotency-Key} to random nodes.
+ */
 final class SessionClients {
   /** How long a client retries a request. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);

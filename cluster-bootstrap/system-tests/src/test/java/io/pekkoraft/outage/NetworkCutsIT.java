@@ -24,9 +24,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures how soon writes succeed after a network partition heals. Three members run in separate network namespaces, and clients write through each of them continuously.
-*
-* <p>{@code -Draft.cuts.seconds=20,60} sets the durations, {@code -Draft.cuts=LINK,ALL} the kinds of partition, and {@code -Draft.cuts.rounds=N} the repetitions. */
+/**
+ * Measures how soon writes succeed after a network partition heals. Three members run in separate
+ * network namespaces, and clients write through each of them continuously.
+ *
+ * <p>{@code -Draft.cuts.seconds=20,60} sets the durations, {@code -Draft.cuts=LINK,ALL} the kinds
+ * of partition, and {@code -Draft.cuts.rounds=N} the repetitions.
+ */
 @Tag("extended")
 class NetworkCutsIT {
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -35,7 +39,9 @@ class NetworkCutsIT {
 
   private static final Duration WORST = Duration.ofSeconds(3);
 
-  /** After a cut of this length, TCP's own exponential backoff would wait another 6 s to retransmit. */
+  /**
+   * After a cut of this length, TCP's own exponential backoff would wait another 6 s to retransmit.
+   */
   private static final Duration SHORT_CUT = Duration.ofSeconds(7);
 
   private static final Duration WITHOUT_POWER = Duration.ofSeconds(60);
@@ -134,7 +140,8 @@ class NetworkCutsIT {
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   @Timeout(value = 3, unit = TimeUnit.HOURS) // The duration depends on the options.
-  void writes_resume_soon_after_any_cut_and_a_leader_with_a_majority_keeps_its_term() throws Exception {
+  void writes_resume_soon_after_any_cut_and_a_leader_with_a_majority_keeps_its_term()
+      throws Exception {
     List<Round> rounds = new ArrayList<>();
     for (int i = 0; i < Integer.getInteger("raft.cuts.rounds", 1); i++) {
       for (String seconds : System.getProperty("raft.cuts.seconds", "").split(",", -1)) {

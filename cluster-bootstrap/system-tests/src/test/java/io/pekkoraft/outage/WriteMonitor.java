@@ -50,7 +50,8 @@ final class WriteMonitor implements AutoCloseable {
   private void hear(Report report) {
     if (report.kind().equals("standing")) {
       groupStatus =
-          new GroupStatus(report.number(0), (int) report.number(1), report.text(2), report.number(3));
+          new GroupStatus(
+              report.number(0), (int) report.number(1), report.text(2), report.number(3));
     } else {
       int member = (int) report.number(0);
       if (served[member] == 0 && report.number(1) > watchedSince) {

@@ -20,10 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
-* Writes through every node at a fixed rate, without waiting for replies. It is a separate process so that it can be placed in the nodes' network, and exits when standard input is closed.
-*
-* <p>Reports {@code acknowledged NODE NANOS} for each committed write. Answers each input line with {@code standing LINE UP LEADER TERM}, where UP counts the nodes that have finished starting, and LEADER is {@code -} unless all nodes agree.
-*/
+ * Writes through every node at a fixed rate, without waiting for replies. It is a separate process
+ * so that it can be placed in the nodes' network, and exits when standard input is closed.
+ *
+ * <p>Reports {@code acknowledged NODE NANOS} for each committed write. Answers each input line with
+ * {@code standing LINE UP LEADER TERM}, where UP counts the nodes that have finished starting, and
+ * LEADER is {@code -} unless all nodes agree.
+ */
 final class WritersProcess {
   private static final long EVERY_MILLIS = 100;
 

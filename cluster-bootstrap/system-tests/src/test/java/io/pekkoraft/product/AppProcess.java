@@ -170,7 +170,6 @@ final class AppProcess {
     isEnding = true;
   }
 
-
   /** Runs a task in this process: later if the process is paused, and never if it has ended. */
   void after(long millis, Runnable task) {
     after(millis, this::isAlive, task);
@@ -216,7 +215,6 @@ final class AppProcess {
     }
   }
 
-
   /** Handles the answer of a request, which has to come in time and without an exception. */
   <T> void request(String what, Duration timeout, CompletionStage<T> answer, Consumer<T> handler) {
     long overdue = ranMillis + timeout.toMillis() * 11 / 10 + 1_000;
@@ -247,7 +245,9 @@ final class AppProcess {
                 });
   }
 
-  /** Makes a call in this process, and advances time until it completes. Not for use in callbacks. */
+  /**
+   * Makes a call in this process, and advances time until it completes. Not for use in callbacks.
+   */
   <T> T ask(Supplier<CompletionStage<T>> question) {
     CompletableFuture<T> answer = begin(question);
     if (!run.await(30_000, answer::isDone)) {
@@ -267,8 +267,10 @@ final class AppProcess {
     return ask(() -> member(group).status());
   }
 
-
-  /** Registers a kind of request that must succeed in this process during each {@link Service} check. */
+  /**
+   * Registers a kind of request that must succeed in this process during each {@link Service}
+   * check.
+   */
   void expect(Group group, String kind) {
     groups.put(kind, group);
     served.put(kind, -1L);

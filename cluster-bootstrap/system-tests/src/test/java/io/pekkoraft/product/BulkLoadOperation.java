@@ -4,7 +4,9 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** Overflows the group's change history with writes to one map. Watches of other maps must survive. */
+/**
+ * Overflows the group's change history with writes to one map. Watches of other maps must survive.
+ */
 final class BulkLoadOperation implements Operation {
   private static final int STEPS = 11;
   private static final int KEYS = 1_000;

@@ -3,7 +3,9 @@ package io.pekkoraft.product;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All features, workloads, operations and faults. {@link Rules} defines their valid combinations. */
+/**
+ * All features, workloads, operations and faults. {@link Rules} defines their valid combinations.
+ */
 final class Catalog {
   static final Workload.Kind PLACEMENT =
       new Workload.Kind("placement", 0.3, Group.PLACEMENT, PlacementWorkload::new);

@@ -17,7 +17,11 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 
-/** A classic persistent actor for which all processes compete. Unlike a typed entity, it can delete all its events and persist again immediately. It also saves and deletes snapshots at any time, even after another instance has taken over. Each event's payload is its sequence number. */
+/**
+ * A classic persistent actor for which all processes compete. Unlike a typed entity, it can delete
+ * all its events and persist again immediately. It also saves and deletes snapshots at any time,
+ * even after another instance has taken over. Each event's payload is its sequence number.
+ */
 final class ClassicEntity {
   private static final String ID = "Cart|contested";
   private static final String ACT = "act";

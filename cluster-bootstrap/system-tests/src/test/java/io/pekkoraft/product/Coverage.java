@@ -12,7 +12,10 @@ import java.util.stream.LongStream;
 
 /** The permitted pairs of features that have not yet occurred together in a run. */
 final class Coverage {
-  /** The situation that proves that a feature was exercised. Other workloads need no evidence, because a round ends only after every workload has made progress. */
+  /**
+   * The situation that proves that a feature was exercised. Other workloads need no evidence,
+   * because a round ends only after every workload has made progress.
+   */
   private static final Map<String, Situation> EVIDENCE =
       Map.of(
           "THROWING_CODE", Situation.USER_CODE_THREW,
@@ -55,7 +58,10 @@ final class Coverage {
     return missing;
   }
 
-  /** Searches a few thousand seeds, starting at {@code first}, for the one with the most missing pairs. */
+  /**
+   * Searches a few thousand seeds, starting at {@code first}, for the one with the most missing
+   * pairs.
+   */
   OptionalLong bestSeedFrom(long first) {
     record Candidate(long seed, long gain) {}
     return LongStream.range(first, first + CANDIDATES)

@@ -6,7 +6,10 @@ import io.pekkoraft.host.Pacers;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Simulates many additional groups by taking turns at the process's {@link Pacer}s, so that the real groups have to queue for their starts, formation requests and elections. */
+/**
+ * Simulates many additional groups by taking turns at the process's {@link Pacer}s, so that the
+ * real groups have to queue for their starts, formation requests and elections.
+ */
 final class CrowdWorkload {
 
   static final Workload.Kind KIND =

@@ -44,7 +44,9 @@ final class DamageOperation implements Operation {
     return process.member(Group.LEDGER).identity().incarnation();
   }
 
-  /** Triggers a log cleanup, which rereads old segments. Avoids compacting the ledger if possible. */
+  /**
+   * Triggers a log cleanup, which rereads old segments. Avoids compacting the ledger if possible.
+   */
   private static void makeGarbage(Run run, AppProcess process) {
     boolean hasStructures = run.mix.groups.contains(Group.STRUCTURES);
     if (hasStructures) {

@@ -48,7 +48,10 @@ final class Deployment {
     return machine;
   }
 
-  /** Sets the member lists: the founders for a founder, itself and node a for a joiner, and nodes a to c for the client. */
+  /**
+   * Sets the member lists: the founders for a founder, itself and node a for a joiner, and nodes a
+   * to c for the client.
+   */
   void configureFirstStart() {
     List<Node> founders = nodes.subList(0, run.mix.founders == Mix.Founders.GROWN_FROM_ONE ? 1 : 3);
     for (Node node : members()) {
@@ -82,7 +85,6 @@ final class Deployment {
   boolean hasMoved() {
     return hasMoved;
   }
-
 
   List<Node> select(Predicate<Node> which) {
     return nodes.stream().filter(which).toList();
@@ -129,7 +131,6 @@ final class Deployment {
     }
     return leader;
   }
-
 
   void start(Node node) {
     startWithoutWorkloads(node);
@@ -217,7 +218,10 @@ final class Deployment {
     run.story.tell(node + " moves to the host " + node.machine);
   }
 
-  /** Kills all members before the groups are replaced, and waits for their leases to expire, as the manual requires. The remote client keeps running. */
+  /**
+   * Kills all members before the groups are replaced, and waits for their leases to expire, as the
+   * manual requires. The remote client keeps running.
+   */
   void stopAllMembers() {
     members().forEach(this::kill);
     run.oldRelease.upgradeAtNextStart(); // A sole member cannot imitate the old release.

@@ -8,7 +8,11 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Chooses the features, faults and operations for a seed (swarm testing). Each choice depends only on the seed and the choice's name. Adding a catalog entry therefore leaves a seed's other choices unchanged, unless the new entry displaces an alternative. */
+/**
+ * Chooses the features, faults and operations for a seed (swarm testing). Each choice depends only
+ * on the seed and the choice's name. Adding a catalog entry therefore leaves a seed's other choices
+ * unchanged, unless the new entry displaces an alternative.
+ */
 final class Draw {
   private static final int ROUNDS = 3;
 
@@ -77,7 +81,10 @@ final class Draw {
     }
   }
 
-  /** Makes a weighted choice: each alternative gets an exponential random time, and the earliest wins. */
+  /**
+   * Makes a weighted choice: each alternative gets an exponential random time, and the earliest
+   * wins.
+   */
   private <T> void addOneOf(
       String choice, Stream<T> alternatives, Function<T, String> name, ToDoubleFunction<T> weight) {
     ToDoubleFunction<T> time =

@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** An external system that receives effects. It deduplicates them by id, and outlives the groups. */
+/**
+ * An external system that receives effects. It deduplicates them by id, and outlives the groups.
+ */
 final class EffectReceiver {
   private final Run run;
   private final Map<String, Long> commandsById = new HashMap<>();

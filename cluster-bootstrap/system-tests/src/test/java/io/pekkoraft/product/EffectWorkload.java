@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Proposes commands that start timers or request effects. Each confirmed effect must be delivered. */
+/**
+ * Proposes commands that start timers or request effects. Each confirmed effect must be delivered.
+ */
 final class EffectWorkload implements Workload {
   private final Run run;
   private final List<Owed> owed = new ArrayList<>();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Restarts random members on empty disks, under load. They must not form a new group. If several disks were lost, the operator then recovers or restores the groups. */
+/**
+ * Restarts random members on empty disks, under load. They must not form a new group. If several
+ * disks were lost, the operator then recovers or restores the groups.
+ */
 final class EmptiedDisksOperation implements Operation {
 
   @Override
@@ -44,7 +47,9 @@ final class EmptiedDisksOperation implements Operation {
     }
   }
 
-  /** The operator may not know which disks are empty, and may pass them to the tool in any order. */
+  /**
+   * The operator may not know which disks are empty, and may pass them to the tool in any order.
+   */
   private static List<Node> withEmptyDisks(Run run, List<Node> survivors, List<Node> emptied) {
     List<Node> named = new ArrayList<>(survivors);
     for (Node node : emptied) {

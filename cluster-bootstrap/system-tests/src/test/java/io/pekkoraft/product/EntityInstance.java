@@ -26,7 +26,10 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
-/** One instance of an {@code EventSourcedBehavior}, from start to stop. It reports to the {@link JournalHistory}, and its state is the number of its last event. */
+/**
+ * One instance of an {@code EventSourcedBehavior}, from start to stop. It reports to the {@link
+ * JournalHistory}, and its state is the number of its last event.
+ */
 final class EntityInstance {
 
   static final String TYPE = "Account";

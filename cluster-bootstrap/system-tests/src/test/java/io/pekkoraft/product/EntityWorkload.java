@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs event-sourced entities on the replicated journal. Each process has one entity of its own, and competes with the other processes for two more. In half of the runs, each clock is off by up to an hour. */
+/**
+ * Runs event-sourced entities on the replicated journal. Each process has one entity of its own,
+ * and competes with the other processes for two more. In half of the runs, each clock is off by up
+ * to an hour.
+ */
 final class EntityWorkload implements Workload {
 
   private static final String KIND = "a write of an entity";

@@ -7,7 +7,10 @@ import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** Each process registers an ephemeral key, which is sometimes deleted by an ordinary map request. The holder must be notified whenever its key disappears. */
+/**
+ * Each process registers an ephemeral key, which is sometimes deleted by an ordinary map request.
+ * The holder must be notified whenever its key disappears.
+ */
 record EphemeralKeyWorkload(Run run) implements Workload {
   private static final String KIND = "an ephemeral key";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -70,7 +73,9 @@ record EphemeralKeyWorkload(Run run) implements Workload {
     private void seen(TypedOutcome<RaftEntry<String>> outcome, long began) {
       if (outcome instanceof TypedOutcome.Answered<RaftEntry<String>> read) {
         if (read.answer().value() == null) {
-          process.after(AppProcess.TIME_TO_LIVE.toMillis(), () -> process.after(1_000, this::requireNotified));
+          process.after(
+              AppProcess.TIME_TO_LIVE.toMillis(),
+              () -> process.after(1_000, this::requireNotified));
           return;
         }
         process.served(KIND, began);
@@ -79,7 +84,10 @@ record EphemeralKeyWorkload(Run run) implements Workload {
     }
 
     private void requireNotified() {
-      run.require(isNotified, Invariant.HOLDER_LEARNS, () -> "the key " + key + " is gone, but its holder was not notified");
+      run.require(
+          isNotified,
+          Invariant.HOLDER_LEARNS,
+          () -> "the key " + key + " is gone, but its holder was not notified");
     }
   }
 }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** The expected sequence of a group's states. Each formation, recovery or restore starts a new era. The test decides when that happens, without relying on the product's own epochs. */
+/**
+ * The expected sequence of a group's states. Each formation, recovery or restore starts a new era.
+ * The test decides when that happens, without relying on the product's own epochs.
+ */
 final class Era {
   private final Run run;
   private final List<State> states = new ArrayList<>(List.of(State.EMPTY));

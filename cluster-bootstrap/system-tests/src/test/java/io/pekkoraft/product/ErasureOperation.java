@@ -14,7 +14,9 @@ final class ErasureOperation implements Operation {
   private static final String MISSPELT = "Costumer|1";
   private static final String SECRET = "a secret of the customer";
 
-  /** Long enough for an abandoned backup's files to expire and many small segments to be rewritten. */
+  /**
+   * Long enough for an abandoned backup's files to expire and many small segments to be rewritten.
+   */
   private static final Duration WAIT = Duration.ofMinutes(2);
 
   @Override

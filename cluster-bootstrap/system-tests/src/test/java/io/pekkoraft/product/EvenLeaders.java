@@ -18,7 +18,10 @@ final class EvenLeaders {
 
   private EvenLeaders() {}
 
-  /** Waits until the leaders are balanced, so no transfer disturbs later checks. Requires healthy groups. */
+  /**
+   * Waits until the leaders are balanced, so no transfer disturbs later checks. Requires healthy
+   * groups.
+   */
   static void check(Run run) {
     if (!run.mix.has(Mix.Feature.SPREADING)) {
       return;

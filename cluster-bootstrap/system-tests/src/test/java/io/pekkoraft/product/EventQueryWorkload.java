@@ -20,7 +20,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Each node builds a read model from the events of {@link EntityWorkload}, by tag or by slices. It runs live or current queries in sequence, each from the offset of the last handled event. A read model survives restarts, but is rebuilt in each new {@link Era}, as the manual requires. */
+/**
+ * Each node builds a read model from the events of {@link EntityWorkload}, by tag or by slices. It
+ * runs live or current queries in sequence, each from the offset of the last handled event. A read
+ * model survives restarts, but is rebuilt in each new {@link Era}, as the manual requires.
+ */
 final class EventQueryWorkload implements Workload {
 
   private static final int HALF_OF_THE_SLICES = 512;

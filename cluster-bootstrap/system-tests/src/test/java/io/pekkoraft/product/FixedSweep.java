@@ -38,7 +38,9 @@ final class FixedSweep {
   }
 
   /**
-   * Runs this part, and checks that it exercises its pairs of features and reaches the given situations. Any timing change alters a seed's run, so extra seeds are tried for goals that were missed.
+   * Runs this part, and checks that it exercises its pairs of features and reaches the given
+   * situations. Any timing change alters a seed's run, so extra seeds are tried for goals that were
+   * missed.
    *
    * @param situations maps each required situation to a feature or operation that it depends on
    */

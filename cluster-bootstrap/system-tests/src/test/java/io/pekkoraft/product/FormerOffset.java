@@ -8,7 +8,10 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** An offset from an earlier {@link Era}. The journal must reject it if and only if its event was lost. */
+/**
+ * An offset from an earlier {@link Era}. The journal must reject it if and only if its event was
+ * lost.
+ */
 record FormerOffset(Run run, int era, Offset offset, Stored origin) {
 
   /**

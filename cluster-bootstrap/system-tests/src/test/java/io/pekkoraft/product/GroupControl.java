@@ -53,7 +53,10 @@ final class GroupControl {
     node.process().startLedger();
   }
 
-  /** Deletes a stopped group. Retries, since this is refused until the others know of the member's removal. */
+  /**
+   * Deletes a stopped group. Retries, since this is refused until the others know of the member's
+   * removal.
+   */
   static void delete(Run run, Node node, String group) {
     AppProcess process = node.process();
     Throwable failure = null;

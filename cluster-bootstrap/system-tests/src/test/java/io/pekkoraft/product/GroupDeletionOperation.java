@@ -2,7 +2,10 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** Deletes the ledger group on all nodes and forms an empty one, while the other groups keep running. */
+/**
+ * Deletes the ledger group on all nodes and forms an empty one, while the other groups keep
+ * running.
+ */
 final class GroupDeletionOperation implements Operation {
 
   @Override

@@ -2,7 +2,10 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** Stops and restarts ledger members inside running processes. While one member is stopped, all other members and groups must keep serving. After its restart, that member must serve again. */
+/**
+ * Stops and restarts ledger members inside running processes. While one member is stopped, all
+ * other members and groups must keep serving. After its restart, that member must serve again.
+ */
 final class GroupRestartOperation implements Operation {
 
   @Override

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the locks, permits and ephemeral keys of one process. A graceful shutdown must release them, unless it times out waiting for the group, or the member through which they were acquired has failed. */
+/**
+ * Tracks the locks, permits and ephemeral keys of one process. A graceful shutdown must release
+ * them, unless it times out waiting for the group, or the member through which they were acquired
+ * has failed.
+ */
 final class HeldAtShutdown {
   /** Slightly below the shutdown's wait for the group, given the timeouts in {@link NodeConfig}. */
   private static final long WAIT_NANOS = 350_000_000;

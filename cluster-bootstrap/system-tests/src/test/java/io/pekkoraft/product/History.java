@@ -44,7 +44,10 @@ final class History {
     return Objects.requireNonNull(states.get(hash), "no member has ever had this state");
   }
 
-  /** The hash includes the version, so members diverge if they apply a command with different versions. */
+  /**
+   * The hash includes the version, so members diverge if they apply a command with different
+   * versions.
+   */
   State apply(State before, long command, int version) {
     long hash = new SplittableRandom(before.hash + 31 * command + version).nextLong();
     applied.add(command);

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that a lock never has more holders than permits, and that holders are notified of a loss. */
+/**
+ * Checks that a lock never has more holders than permits, and that holders are notified of a loss.
+ */
 final class Holders {
   private static final int POLL_MILLIS = 100;
   private static final int MAX_POLLS_UNTIL_NOTIFIED = 10;

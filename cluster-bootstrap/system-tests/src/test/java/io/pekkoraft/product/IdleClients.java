@@ -10,7 +10,10 @@ import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps remote clients idle during operations and faults, and uses one of them for the first time after each round. Active only in runs with the feature {@code SLEEP}. */
+/**
+ * Keeps remote clients idle during operations and faults, and uses one of them for the first time
+ * after each round. Active only in runs with the feature {@code SLEEP}.
+ */
 final class IdleClients {
   /** Enough clients in one process to reach the longest polling interval. */
   private static final int CLIENTS = 20;

@@ -18,7 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Checks between rounds that the groups of the {@link IdleWorkload}s sleep, wake and elect leaders without traffic. The timeouts are far below the 25 s after which a sleeping group wakes by itself. */
+/**
+ * Checks between rounds that the groups of the {@link IdleWorkload}s sleep, wake and elect leaders
+ * without traffic. The timeouts are far below the 25 s after which a sleeping group wakes by
+ * itself.
+ */
 final class IdleGroups {
   private static final int LIMIT_MILLIS = 6_000;
   private static final int STEP_MILLIS = 50;
@@ -128,7 +132,10 @@ final class IdleGroups {
     isChecking = false;
   }
 
-  /** A member wakes before it sends a Raft message, so only the formation protocol could send during sleep. Each formation request gets a reply, so checking the replies is sufficient. */
+  /**
+   * A member wakes before it sends a Raft message, so only the formation protocol could send during
+   * sleep. Each formation request gets a reply, so checking the replies is sufficient.
+   */
   private void requireSilenceInSleep(Flight flight) {
     if (!isChecking || !(flight.message() instanceof MembersReply reply)) {
       return;

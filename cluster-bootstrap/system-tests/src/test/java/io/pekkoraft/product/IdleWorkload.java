@@ -109,7 +109,10 @@ final class IdleWorkload implements Workload {
     return result;
   }
 
-  /** The result must include all writes confirmed so far, so a bounded-staleness read is delayed by its bound. */
+  /**
+   * The result must include all writes confirmed so far, so a bounded-staleness read is delayed by
+   * its bound.
+   */
   CompletableFuture<ReadOutcome> read(AppProcess process) {
     Era era = history.era();
     State confirmed = era.confirmed;

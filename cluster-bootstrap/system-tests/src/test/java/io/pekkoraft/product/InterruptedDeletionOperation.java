@@ -12,7 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Forms and deletes an extra group, and cuts one node's power during the deletion. Then either the other groups are recovered from that node's disk, or the node restarts and forms a group whose name differs from the deleted one only in case. Such names collide on case-insensitive disks. */
+/**
+ * Forms and deletes an extra group, and cuts one node's power during the deletion. Then either the
+ * other groups are recovered from that node's disk, or the node restarts and forms a group whose
+ * name differs from the deleted one only in case. Such names collide on case-insensitive disks.
+ */
 final class InterruptedDeletionOperation implements Operation {
   private static final String NAME = "scratch";
   static final String SIMILAR = "Scratch";
@@ -124,7 +128,8 @@ final class InterruptedDeletionOperation implements Operation {
             run.require(
                 mark.isEmpty() == plan.toString().contains("'" + NAME + "'"),
                 Invariant.DELETED_STAYS_DELETED,
-                () -> "the plan and the disk disagree on whether " + NAME + " is deleted: " + plan));
+                () ->
+                    "the plan and the disk disagree on whether " + NAME + " is deleted: " + plan));
     run.require(
         run.history.era() != lost,
         Invariant.SERVICE_RETURNS,

@@ -9,7 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Records every event that an entity has tried to persist, and which events are known to be stored. An event's payload is its number in this history. Each event links to its predecessor in the writer's state. */
+/**
+ * Records every event that an entity has tried to persist, and which events are known to be stored.
+ * An event's payload is its number in this history. Each event links to its predecessor in the
+ * writer's state.
+ */
 final class JournalHistory {
 
   /**
@@ -69,7 +73,8 @@ final class JournalHistory {
    * The state of the history at the moment when an event was written.
    *
    * @param stored the newest event of each id
-   * @param ownWrite the process's latest confirmed write, which queries must deliver before this event
+   * @param ownWrite the process's latest confirmed write, which queries must deliver before this
+   *     event
    * @param isOrdered whether queries must deliver the process's later writes after this event
    */
   record Past(int era, Map<String, Written> stored, @Nullable Stored ownWrite, boolean isOrdered) {}
@@ -78,7 +83,9 @@ final class JournalHistory {
   enum Origin {
     /** No data, or data of unknown age. The journal is not required to detect lost offsets. */
     UNKNOWN(false, false),
-    /** A backup set that may have been written before version 2 of the state machine was in force. */
+    /**
+     * A backup set that may have been written before version 2 of the state machine was in force.
+     */
     SCHEDULED_SET(false, true),
     RECENT_SET(true, true),
     /** Logs or backups that capture the partitions at different times. */
@@ -176,7 +183,9 @@ final class JournalHistory {
     return some;
   }
 
-  /** Checks that a restore includes every event that was stored before a restored event was written. */
+  /**
+   * Checks that a restore includes every event that was stored before a restored event was written.
+   */
   private void requireCauses(String id, Written newest) {
     Written next = newest;
     while (next.past.era == era && next.previous != null) {
@@ -195,7 +204,9 @@ final class JournalHistory {
     }
   }
 
-  /** Returns whether the entity has recovered in this era, so that its surviving events are known. */
+  /**
+   * Returns whether the entity has recovered in this era, so that its surviving events are known.
+   */
   boolean isRecovered(String id) {
     return recoveries.containsKey(id);
   }
@@ -205,7 +216,11 @@ final class JournalHistory {
     return eraOfOffset >= firstEraWithGaps;
   }
 
-  /** Records that a recovery may have rolled the partitions back to different points. One partition can then revive an event that its lost majority had discarded, while another partition keeps a projection offset that is already past that event. */
+  /**
+   * Records that a recovery may have rolled the partitions back to different points. One partition
+   * can then revive an event that its lost majority had discarded, while another partition keeps a
+   * projection offset that is already past that event.
+   */
   void setPartitionsBack() {
     events.stream()
         .filter(event -> stored.values().stream().noneMatch(newest -> newest.includes(event)))
@@ -309,7 +324,10 @@ final class JournalHistory {
     }
   }
 
-  /** Returns whether the write was pending, or its writer ran in another process, when the recovery began. */
+  /**
+   * Returns whether the write was pending, or its writer ran in another process, when the recovery
+   * began.
+   */
   private static boolean isDeposed(Written event, Recovered recovery) {
     Recovered writer = event.writer;
     return event.moment < recovery.began

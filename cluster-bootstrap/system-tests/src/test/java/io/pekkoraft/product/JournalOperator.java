@@ -44,7 +44,10 @@ final class JournalOperator {
     return ask(what, false, TIMEOUT, request);
   }
 
-  /** Returns the first successful result. {@code withFaults} injects faults during the first attempt. */
+  /**
+   * Returns the first successful result. {@code withFaults} injects faults during the first
+   * attempt.
+   */
   <T> T ask(
       String what,
       boolean withFaults,
@@ -87,7 +90,10 @@ final class JournalOperator {
     return answer.completeExceptionally(failure);
   }
 
-  /** Stores events for a new id, tagged with that id. The first event is also saved as the snapshot and the durable state. */
+  /**
+   * Stores events for a new id, tagged with that id. The first event is also saved as the snapshot
+   * and the durable state.
+   */
   void store(String id, List<?> events) {
     AppProcess process = run.any(run.deployment.full()).process();
     Payloads payloads = new Payloads((ExtendedActorSystem) process.system.classicSystem());

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The application's state machine. Its state, which is also its reply, is a hash of all commands so far. It reports each transition to the {@link History}. */
+/**
+ * The application's state machine. Its state, which is also its reply, is a hash of all commands so
+ * far. It reports each transition to the {@link History}.
+ */
 class Ledger implements StateMachine {
   State state = State.EMPTY;
 
@@ -27,7 +30,10 @@ class Ledger implements StateMachine {
   private final Era era;
   private final Duration timer;
 
-  /** The newest state machine version that the founders support. It is above 1 in a third of the runs. */
+  /**
+   * The newest state machine version that the founders support. It is above 1 in a third of the
+   * runs.
+   */
   private final int foundersVersion;
 
   private final int newestVersion;
@@ -80,7 +86,9 @@ class Ledger implements StateMachine {
     return hash();
   }
 
-  /** No fault precedes the first operation, so the first leader must learn all founders' versions. */
+  /**
+   * No fault precedes the first operation, so the first leader must learn all founders' versions.
+   */
   private void checkVersion(LedgerCommand command) {
     run.require(
         version >= foundersVersion

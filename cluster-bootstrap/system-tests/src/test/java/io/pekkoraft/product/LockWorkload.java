@@ -103,7 +103,10 @@ final class LockWorkload implements Workload {
     }
   }
 
-  /** A long hold ends early during a {@link Service} check, in which every process must get the lock. */
+  /**
+   * A long hold ends early during a {@link Service} check, in which every process must get the
+   * lock.
+   */
   private void hold(AppProcess process, RaftHolding holding, int tenthsOfSeconds) {
     process.after(
         100,

@@ -2,7 +2,9 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** Makes all disks low or full at once, which is realistic because all members store the same data. */
+/**
+ * Makes all disks low or full at once, which is realistic because all members store the same data.
+ */
 final class LowDisksOperation implements Operation {
   static final String NAME = "low disks";
 

@@ -62,7 +62,9 @@ record MapCallsWorkload(Run run) implements Workload {
           () -> process.served(KIND, began));
     }
 
-    /** Checks the reply and runs the next step, unless the request failed or the group was replaced. */
+    /**
+     * Checks the reply and runs the next step, unless the request failed or the group was replaced.
+     */
     private <T> void expect(
         CompletionStage<TypedOutcome<T>> asked, Predicate<T> isTrue, Runnable next) {
       process.request(

@@ -5,7 +5,10 @@ import io.pekkoraft.log.Configuration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Removes, stops and deletes one ledger member, and lets its node rejoin as a new member. A random member is restarted during the removal. */
+/**
+ * Removes, stops and deletes one ledger member, and lets its node rejoin as a new member. A random
+ * member is restarted during the removal.
+ */
 final class MemberDeletionOperation implements Operation {
 
   @Override

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** The definition of a run: a seed, and the names of its features, faults and operations. {@link Draw} normally chooses the names. A mix parsed from text stays the same even if that choice changes. */
+/**
+ * The definition of a run: a seed, and the names of its features, faults and operations. {@link
+ * Draw} normally chooses the names. A mix parsed from text stays the same even if that choice
+ * changes.
+ */
 final class Mix {
   /** How the group begins. */
   enum Founders {
@@ -32,7 +36,9 @@ final class Mix {
     CLOCK_DRIFT(0.5),
     /** The workloads pause half as long. Most runs are lightly loaded, to be quick. */
     HEAVY_LOAD(0.2),
-    /** The ledger reports a size large enough for members to retain their log for an absent member. */
+    /**
+     * The ledger reports a size large enough for members to retain their log for an absent member.
+     */
     LARGE_LEDGER(0.3),
     STRUCTURES(0.35),
     JOURNAL(0.45),
@@ -65,7 +71,8 @@ final class Mix {
   private final List<Feature> features;
 
   /**
-   * @param names names from the {@link Catalog}. The operations run in the given order, one per round.
+   * @param names names from the {@link Catalog}. The operations run in the given order, one per
+   *     round.
    * @throws IllegalArgumentException if the combination is invalid
    */
   Mix(long seed, List<String> names) {

@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
-/** Moves a member to a new address, restarts all nodes, and tries to make that member the leader. */
+/**
+ * Moves a member to a new address, restarts all nodes, and tries to make that member the leader.
+ */
 final class MoveOperation implements Operation {
 
   @Override

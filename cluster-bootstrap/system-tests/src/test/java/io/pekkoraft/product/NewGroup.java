@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the groups after a recovery or restore: one member starts alone, and the others join it. */
+/**
+ * Starts the groups after a recovery or restore: one member starts alone, and the others join it.
+ */
 final class NewGroup {
 
   private NewGroup() {}
@@ -46,7 +48,10 @@ final class NewGroup {
     }
   }
 
-  /** Clients are cut off from the stray, which cannot know that it is obsolete until it reaches the new group. */
+  /**
+   * Clients are cut off from the stray, which cannot know that it is obsolete until it reaches the
+   * new group.
+   */
   private static void switchOn(Run run, Node stray, Node first) {
     run.story.tell(stray + " is switched on with its old data, and " + first + " restarts");
     run.story.reached(Situation.OLD_MEMBER_STARTED);

@@ -37,7 +37,10 @@ final class Node {
   /** Whether the node is deliberately down or removed. Faults and service checks then skip it. */
   boolean isAway;
 
-  /** Whether the node has formed a second journal with placed partitions since the last service check. */
+  /**
+   * Whether the node has formed a second journal with placed partitions since the last service
+   * check.
+   */
   boolean hasSecondPartitions;
 
   @Nullable AppProcess newestProcess;

@@ -9,9 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Imitates the journal of release 0.3.0, whose jars cannot run in the simulation. It does so from outside, to avoid a product setting that only tests would use. The members are upgraded in the first two rounds, and the remote client stays old.
+ * Imitates the journal of release 0.3.0, whose jars cannot run in the simulation. It does so from
+ * outside, to avoid a product setting that only tests would use. The members are upgraded in the
+ * first two rounds, and the remote client stays old.
  *
- * <p>Heartbeat replies to and from an old member are rewritten to offer only version 1 of the state machine. A sole member gets no replies, so it cannot be old. An old client sends no lower bound for the stamps of its writes. With a single partition, it also sends no command at the start of an epoch.
+ * <p>Heartbeat replies to and from an old member are rewritten to offer only version 1 of the state
+ * machine. A sole member gets no replies, so it cannot be old. An old client sends no lower bound
+ * for the stamps of its writes. With a single partition, it also sends no command at the start of
+ * an epoch.
  */
 final class OldRelease {
   private final Run run;
@@ -59,7 +64,10 @@ final class OldRelease {
     (isFirst ? List.of(run.any(left)) : left).forEach(run.deployment::restart);
   }
 
-  /** Upgrades an old member whose status asks for it. This happens if the last old member loses its data and the group moves to version 2 before it returns. The member cannot vote until then. */
+  /**
+   * Upgrades an old member whose status asks for it. This happens if the last old member loses its
+   * data and the group moves to version 2 before it returns. The member cannot vote until then.
+   */
   void upgradeThoseLeftBehind() {
     for (Node node : run.deployment.present()) {
       if (isUpgrading && oldMembers().contains(node) && asksForUpgrade(node.process())) {

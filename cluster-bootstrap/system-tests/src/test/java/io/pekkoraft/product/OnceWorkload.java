@@ -5,7 +5,11 @@ import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/** Proposes commands with idempotency keys, and retries them on random processes, even after a success. In a third of the runs, a flood of extra keys fills the key table. Each leader then records its own size limit in the log, and the regular keys must not be evicted. */
+/**
+ * Proposes commands with idempotency keys, and retries them on random processes, even after a
+ * success. In a third of the runs, a flood of extra keys fills the key table. Each leader then
+ * records its own size limit in the log, and the regular keys must not be evicted.
+ */
 final class OnceWorkload implements Workload {
   private static final String KIND = "a command with a key";
   private static final int ATTEMPTS = 4;
@@ -13,7 +17,10 @@ final class OnceWorkload implements Workload {
   private static final int KEYS_PER_BATCH = 100;
   private static final Duration FLOOD_KEPT = Duration.ofSeconds(5);
 
-  /** Too short for an internal retry, whose delayed first attempt could arrive after the key expires. */
+  /**
+   * Too short for an internal retry, whose delayed first attempt could arrive after the key
+   * expires.
+   */
   private static final Duration FLOOD_TIMEOUT = Duration.ofMillis(200);
 
   private final Run run;

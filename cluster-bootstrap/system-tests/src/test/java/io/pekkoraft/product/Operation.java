@@ -2,7 +2,11 @@ package io.pekkoraft.product;
 
 import java.io.IOException;
 
-/** An action by an operator or user, or a disaster that requires a procedure from the manual. An operation starts on a healthy deployment. Faults follow it, often before its effects have settled. */
+/**
+ * An action by an operator or user, or a disaster that requires a procedure from the manual. An
+ * operation starts on a healthy deployment. Faults follow it, often before its effects have
+ * settled.
+ */
 interface Operation {
 
   String name();

@@ -45,7 +45,9 @@ final class PlacementWorkload implements Workload {
         });
   }
 
-  /** The placement need not settle while a node is away, because that node's replicas are not moved. */
+  /**
+   * The placement need not settle while a node is away, because that node's replicas are not moved.
+   */
   @Override
   public List<String> missing(long since) {
     List<Node> members = run.deployment.members();

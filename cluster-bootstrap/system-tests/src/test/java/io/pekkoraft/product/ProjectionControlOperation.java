@@ -18,7 +18,10 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.jspecify.annotations.Nullable;
 
-/** Pauses, resumes and resets a projection, and skips an event on which its handler fails. The handler is slow on another event. Some of the requests are made during faults. */
+/**
+ * Pauses, resumes and resets a projection, and skips an event on which its handler fails. The
+ * handler is slow on another event. Some of the requests are made during faults.
+ */
 final class ProjectionControlOperation implements Operation {
   private static final String ID = "Order|1";
   private static final String NAME = "orders";

@@ -47,7 +47,10 @@ final class RandomFaults {
         });
   }
 
-  /** Returns a duration in ms: below the election timeout, around or above it, or above a session's time to live. */
+  /**
+   * Returns a duration in ms: below the election timeout, around or above it, or above a session's
+   * time to live.
+   */
   private int duration() {
     double kind = run.random.nextDouble();
     if (kind < 0.35) {

@@ -48,7 +48,10 @@ final class RecoveryOperation implements Operation {
     }
   }
 
-  /** Returns true on success, with all members stopped. If the tool refuses, restarts them and returns false. */
+  /**
+   * Returns true on success, with all members stopped. If the tool refuses, restarts them and
+   * returns false.
+   */
   static boolean recoverOffline(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
     Node first = survivors.get(0);
@@ -133,7 +136,10 @@ final class RecoveryOperation implements Operation {
     return plan.stream().map(String::strip).anyMatch(line -> line.matches("(may be )?lost:.*"));
   }
 
-  /** A refusal means that the survivors are a majority. Checks that they serve alone, then starts the rest. */
+  /**
+   * A refusal means that the survivors are a majority. Checks that they serve alone, then starts
+   * the rest.
+   */
   private static void serveWith(Run run, List<Node> survivors) {
     run.story.reached(Situation.RECOVERY_REFUSED);
     List<Node> lost =

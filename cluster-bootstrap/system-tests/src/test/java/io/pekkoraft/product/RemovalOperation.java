@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Removes a member with short timeouts, while the disks are slow or one disk hangs. The member must stay removed until it rejoins with an empty data directory. */
+/**
+ * Removes a member with short timeouts, while the disks are slow or one disk hangs. The member must
+ * stay removed until it rejoins with an empty data directory.
+ */
 final class RemovalOperation implements Operation {
   private static final int ATTEMPTS = 40;
 

@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The operator recovers, restores or empties one partition of the journal with {@code --group}. All other groups must keep their data, and the partition's old replicas must switch to the repaired group. */
+/**
+ * The operator recovers, restores or empties one partition of the journal with {@code --group}. All
+ * other groups must keep their data, and the partition's old replicas must switch to the repaired
+ * group.
+ */
 final class RepairOperation implements Operation {
 
   @Override
@@ -101,7 +105,10 @@ final class RepairOperation implements Operation {
     beginEra(run, partition, Map.of(), List.of(), Origin.UNKNOWN);
   }
 
-  /** The repaired partition must keep the given events and states, and all other partitions everything. */
+  /**
+   * The repaired partition must keep the given events and states, and all other partitions
+   * everything.
+   */
   private static void beginEra(
       Run run, Group partition, Map<String, Written> events, List<Revision> states, Origin origin) {
     Map<String, Written> keptEvents = run.journal.inPartitions(events, partition::equals);
@@ -115,7 +122,10 @@ final class RepairOperation implements Operation {
     run.states.beginEra(keptStates);
   }
 
-  /** Holds back all requests until the old replicas, which could still confirm writes, learn of the repair. */
+  /**
+   * Holds back all requests until the old replicas, which could still confirm writes, learn of the
+   * repair.
+   */
   private static void startAll(Run run, Group partition, Node first, long replaced) {
     List<Node> members = run.deployment.members();
     List<Node> others = members.stream().filter(node -> node != first).toList();

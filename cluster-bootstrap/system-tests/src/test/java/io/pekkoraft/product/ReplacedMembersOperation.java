@@ -3,7 +3,10 @@ package io.pekkoraft.product;
 import java.io.IOException;
 import java.util.List;
 
-/** Recovers the groups from one member and stops it. The replaced members, still a majority of the old groups, then restart. A remote client runs throughout, and must not return to the old groups. */
+/**
+ * Recovers the groups from one member and stops it. The replaced members, still a majority of the
+ * old groups, then restart. A remote client runs throughout, and must not return to the old groups.
+ */
 final class ReplacedMembersOperation implements Operation {
   @Override
   public String name() {

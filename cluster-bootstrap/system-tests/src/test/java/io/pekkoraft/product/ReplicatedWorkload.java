@@ -17,11 +17,16 @@ import java.util.function.Function;
 /**
  * Sends commands and reads through the typed API, with one handle per process.
  *
- * <p>The state is a hash of all commands so far, so each reply identifies a sequence of commands. All replies must belong to one sequence without duplicates. Each reply must include everything that any process had seen when the request began.
+ * <p>The state is a hash of all commands so far, so each reply identifies a sequence of commands.
+ * All replies must belong to one sequence without duplicates. Each reply must include everything
+ * that any process had seen when the request began.
  *
- * <p>In half of the runs, the state often contains an ordered set that the serializer reads back unordered. Members may warn of this only in those runs, and must never report diverging results.
+ * <p>In half of the runs, the state often contains an ordered set that the serializer reads back
+ * unordered. Members may warn of this only in those runs, and must never report diverging results.
  *
- * <p>In a third of the runs, most commands sent during faults make the state unserializable, until a normal command repairs it. Members may report the serializer's error only in those runs, and must clear the report after the repair.
+ * <p>In a third of the runs, most commands sent during faults make the state unserializable, until
+ * a normal command repairs it. Members may report the serializer's error only in those runs, and
+ * must clear the report after the repair.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";

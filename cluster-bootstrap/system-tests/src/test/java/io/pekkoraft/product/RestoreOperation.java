@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Restores the groups from single backup files, a scheduled backup set, or a set from {@code raft backup}. Sometimes a trial restore on another machine comes first. */
+/**
+ * Restores the groups from single backup files, a scheduled backup set, or a set from {@code raft
+ * backup}. Sometimes a trial restore on another machine comes first.
+ */
 final class RestoreOperation implements Operation {
 
   @Override
@@ -39,7 +42,8 @@ final class RestoreOperation implements Operation {
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
     Map<Group, State> keptIdle = isScheduled ? Map.of() : run.idle.confirmed();
-    Optional<Path> set = isScheduled || run.chance(0.3) ? Optional.empty() : ManualBackupSet.fetch(run);
+    Optional<Path> set =
+        isScheduled || run.chance(0.3) ? Optional.empty() : ManualBackupSet.fetch(run);
     List<Path> paths =
         isScheduled ? List.of(run.files.schedule) : set.map(List::of).orElseGet(() -> backUp(run));
     meanwhile.run();

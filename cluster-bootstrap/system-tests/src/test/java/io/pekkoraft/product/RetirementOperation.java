@@ -4,7 +4,10 @@ import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
 import java.time.Duration;
 
-/** Retires a storage node, reinstates any previously retired one, and injects faults while replicas move. */
+/**
+ * Retires a storage node, reinstates any previously retired one, and injects faults while replicas
+ * move.
+ */
 final class RetirementOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one {@link Mix} on a single thread, and holds the state shared by its workloads and operations. */
+/**
+ * Executes one {@link Mix} on a single thread, and holds the state shared by its workloads and
+ * operations.
+ */
 final class Run {
   final Mix mix;
   final VirtualWorld world;
@@ -158,8 +161,10 @@ final class Run {
         mix.seed, violated, report, story.counts(), exercised, world.steps(), world.traceHash());
   }
 
-
-  /** Records a violation if the condition is false. Does not throw, so it is safe in actors and callbacks. */
+  /**
+   * Records a violation if the condition is false. Does not throw, so it is safe in actors and
+   * callbacks.
+   */
   void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {
     if (!holds) {
       world.violation(invariant.title, otherwise.get());
@@ -171,7 +176,6 @@ final class Run {
     world.violation(invariant.title, what);
     world.check();
   }
-
 
   long now() {
     return world.nowNanos();
@@ -190,7 +194,6 @@ final class Run {
   boolean await(long millis, BooleanSupplier condition) {
     return world.await(condition, Duration.ofMillis(millis));
   }
-
 
   boolean chance(double probability) {
     return random.nextDouble() < probability;

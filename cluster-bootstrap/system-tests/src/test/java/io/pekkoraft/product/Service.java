@@ -70,7 +70,9 @@ final class Service {
     return missing;
   }
 
-  /** Restarts a member with an empty store if it has rejected its old one, as the manual instructs. */
+  /**
+   * Restarts a member with an empty store if it has rejected its old one, as the manual instructs.
+   */
   private void supervise(Node node) {
     AppProcess process = node.process();
     if (node.kind == Node.Kind.CLIENT || !node.store.mayBeRefused()) {
@@ -91,7 +93,10 @@ final class Service {
     }
   }
 
-  /** Wipes and rejoins a node whose health asks for it. A node cannot discard an accidentally formed copy of a partition if it is not a member of the real one. */
+  /**
+   * Wipes and rejoins a node whose health asks for it. A node cannot discard an accidentally formed
+   * copy of a partition if it is not a member of the real one.
+   */
   private void rejoinIfAsked(Node node) {
     AppProcess process = node.process();
     RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());

@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
-/** Restarts the members one by one, each with a small random limit on the total size of its logs. */
+/**
+ * Restarts the members one by one, each with a small random limit on the total size of its logs.
+ */
 final class SmallLogBudgetOperation implements Operation {
 
   @Override

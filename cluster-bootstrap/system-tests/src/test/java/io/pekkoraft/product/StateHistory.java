@@ -36,10 +36,15 @@ final class StateHistory {
   private final Map<String, Long> highestTried = new HashMap<>();
   private final Set<Revision> triedTombstones = new HashSet<>();
 
-  /** Attempted deletions that a recovery followed. After a failed deletion, a recovery may rewrite the state. */
+  /**
+   * Attempted deletions that a recovery followed. After a failed deletion, a recovery may rewrite
+   * the state.
+   */
   private final Set<Revision> triedBeforeARecovery = new HashSet<>();
 
-  /** Pending recoveries by id. An unreported one stays pending, since its writes may still arrive. */
+  /**
+   * Pending recoveries by id. An unreported one stays pending, since its writes may still arrive.
+   */
   private final Map<String, Integer> openRecoveries = new HashMap<>();
 
   /** The revisions of each id that were confirmed, recovered or delivered in this era. */
@@ -49,7 +54,9 @@ final class StateHistory {
     this.run = run;
   }
 
-  /** Records that the journal was replaced by one that must contain at least the given revisions. */
+  /**
+   * Records that the journal was replaced by one that must contain at least the given revisions.
+   */
   void beginEra(List<Revision> kept) {
     stored.clear();
     kept.forEach(this::add);
@@ -110,7 +117,11 @@ final class StateHistory {
     return updates.get(Math.toIntExact(state.value));
   }
 
-  /** Records a state that the journal has confirmed, recovered or delivered in the current era. This implies that the update's base state was stored too, unless the writer started in an earlier era: the journal checks only the revision number, so it cannot detect such a writer. */
+  /**
+   * Records a state that the journal has confirmed, recovered or delivered in the current era. This
+   * implies that the update's base state was stored too, unless the writer started in an earlier
+   * era: the journal checks only the revision number, so it cannot detect such a writer.
+   */
   void saw(Revision state) {
     Revision next = state;
     while (add(next) && next.value != EMPTY) {

@@ -25,7 +25,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Each node builds a read model from the states of {@link StateWorkload}. It runs live or current queries in sequence, by tag or by slices, each from the offset of the last change. A read model survives restarts. It is rebuilt in each new {@link Era}, and occasionally at random. */
+/**
+ * Each node builds a read model from the states of {@link StateWorkload}. It runs live or current
+ * queries in sequence, by tag or by slices, each from the offset of the last change. A read model
+ * survives restarts. It is rebuilt in each new {@link Era}, and occasionally at random.
+ */
 final class StateQueryWorkload implements Workload {
   private static final String KIND = "the query of state changes";
   private static final int LAST_SLICE = 1023;

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs entities with durable state. All processes compete for one entity. Each process also has its own entity, whose id changes periodically so that some states are never overwritten. */
+/**
+ * Runs entities with durable state. All processes compete for one entity. Each process also has its
+ * own entity, whose id changes periodically so that some states are never overwritten.
+ */
 final class StateWorkload implements Workload {
   private static final String KIND = "an update of a durable state";
   private static final String CONTESTED = StateInstance.TYPE + "|contested";

@@ -14,7 +14,9 @@ final class StoredLedger extends Ledger implements DurableState {
     /** Whether the store belongs to a replaced group, in which case the member may reject it. */
     boolean isForeign;
 
-    /** Whether the log may begin after the store's last entry, in which case the member rejects it. */
+    /**
+     * Whether the log may begin after the store's last entry, in which case the member rejects it.
+     */
     boolean mayBeTooOld;
 
     boolean mayBeRefused() {

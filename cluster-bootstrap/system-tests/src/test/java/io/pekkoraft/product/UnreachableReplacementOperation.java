@@ -4,7 +4,11 @@ import io.pekkoraft.log.GroupIdentity;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Restarts a member on an empty disk while it is isolated. If the node lists only itself, it forms a second group, which it must abandon once it reaches the original group. The node gets no requests until then, because the manual warns that such writes are lost. */
+/**
+ * Restarts a member on an empty disk while it is isolated. If the node lists only itself, it forms
+ * a second group, which it must abandon once it reaches the original group. The node gets no
+ * requests until then, because the manual warns that such writes are lost.
+ */
 final class UnreachableReplacementOperation implements Operation {
   private static final int LIMIT_MILLIS = 25_000;
 

@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Each process watches two counters: a busy one, and one that is incremented only during a {@link Service} check. A watcher must see every value, or be notified that its watch has ended. */
+/**
+ * Each process watches two counters: a busy one, and one that is incremented only during a {@link
+ * Service} check. A watcher must see every value, or be notified that its watch has ended.
+ */
 final class WatchWorkload implements Workload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -27,7 +30,9 @@ final class WatchWorkload implements Workload {
   private static final class Counter {
     private final String name;
 
-    /** The result of the first increment in the current service check. All watchers must reach it. */
+    /**
+     * The result of the first increment in the current service check. All watchers must reach it.
+     */
     private long target;
 
     private long targetBegan = -1;

@@ -9,7 +9,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** All processes compete for one lock with {@code withLock} and {@code tryAcquireWithin}. Each outcome must report correctly whether the work ran, and whether the lock was held until it finished. */
+/**
+ * All processes compete for one lock with {@code withLock} and {@code tryAcquireWithin}. Each
+ * outcome must report correctly whether the work ran, and whether the lock was held until it
+ * finished.
+ */
 final class WithLockWorkload implements Workload {
   private static final String KIND = "work under a lock";
   private static final int WORK_MILLIS = 150;

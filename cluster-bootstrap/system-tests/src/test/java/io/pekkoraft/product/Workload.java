@@ -18,7 +18,8 @@ interface Workload {
   void start(AppProcess process);
 
   /**
-   * Describes the progress that is still missing, other than requests registered with {@link AppProcess#expect}.
+   * Describes the progress that is still missing, other than requests registered with {@link
+   * AppProcess#expect}.
    *
    * @param since when the service check began, in virtual nanoseconds
    */

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Raft keeps working while the application blocks all shared dispatchers in all three processes. */
+/**
+ * Raft keeps working while the application blocks all shared dispatchers in all three processes.
+ */
 @ExtendWith(QuietLog.class)
 class BusyApplicationTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** Tests the logging, status page, health and metrics of many groups. {@code -Draft.groups=1000} sets the full size. */
+/**
+ * Tests the logging, status page, health and metrics of many groups. {@code -Draft.groups=1000}
+ * sets the full size.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ManyGroupsOutputTest {

@@ -28,8 +28,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void a_new_group_does_not_list_a_node_that_joined_an_earlier_group()
-      throws IOException {
+  void a_new_group_does_not_list_a_node_that_joined_an_earlier_group() throws IOException {
     ClusterFile.write(file, 3, 2551, 8081);
     assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c");
   }

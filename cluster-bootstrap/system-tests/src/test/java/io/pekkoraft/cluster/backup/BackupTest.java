@@ -58,7 +58,9 @@ class BackupTest {
     return PekkoRaft.get(systems.start(id, more)).start("counter", new Counter());
   }
 
-  /** Proposes a command with a fixed idempotency key, and returns the index at which it took effect. */
+  /**
+   * Proposes a command with a fixed idempotency key, and returns the index at which it took effect.
+   */
   private static long once(RaftGroup group) {
     Outcome outcome =
         group
@@ -77,8 +79,7 @@ class BackupTest {
   }
 
   @Test
-  void a_restored_group_continues_from_the_backup_and_rejects_old_members()
-      throws Exception {
+  void a_restored_group_continues_from_the_backup_and_rejects_old_members() throws Exception {
     Path file = directory.resolve("counter.backup");
     try (Systems systems = new Systems(directory, "a", "b")) {
       RaftGroup a = start(systems, "a", "");
@@ -128,8 +129,7 @@ class BackupTest {
   }
 
   @Test
-  void a_backup_rewrites_a_damaged_snapshot_even_without_new_entries()
-      throws Exception {
+  void a_backup_rewrites_a_damaged_snapshot_even_without_new_entries() throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       RaftGroup a = start(systems, "a", "");
       Systems.count(a, "order 1");
@@ -159,7 +159,8 @@ class BackupTest {
     try (Systems systems = new Systems(directory, "a")) {
       String schedule = "pekko-raft.backup { every = 1 s, directory = \"%s\" }".formatted(backups);
       RaftGroup a = start(systems, "a", schedule);
-      Systems.await("the failure is reported", () -> status(a).reason().contains("no backup was written"));
+      Systems.await(
+          "the failure is reported", () -> status(a).reason().contains("no backup was written"));
       assertThat(status(a).reason()).contains("there is no such directory");
 
       Files.createDirectory(backups);
@@ -403,8 +404,8 @@ class BackupTest {
   /** If two restores happen in the same second, the one with the greater random number wins. */
   @ParameterizedTest
   @CsvSource({"1, 1", "0, 2000"})
-  void a_member_from_an_earlier_restore_stops_when_it_meets_a_later_restore(int seconds, long random)
-      throws Exception {
+  void a_member_from_an_earlier_restore_stops_when_it_meets_a_later_restore(
+      int seconds, long random) throws Exception {
     BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
     try (Systems systems = new Systems(directory.resolve("later"), "a", "c")) {
       backup.restore(NodeId.of("c"), "", systems.data("c"), false, () -> 1000L << 32, NOW);

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damages each piece of a group's stored data on one random member, and checks that a recovery loses no confirmed entry. {@code -Draft.damage.seeds=1000} runs more seeds. */
+/**
+ * Damages each piece of a group's stored data on one random member, and checks that a recovery
+ * loses no confirmed entry. {@code -Draft.damage.seeds=1000} runs more seeds.
+ */
 @Tag("sweep")
 public class DamagedEverywhereTest {
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -108,7 +111,9 @@ public class DamagedEverywhereTest {
     }
   }
 
-  /** Collects the log's records. Entries are named by index, since batch numbers differ by member. */
+  /**
+   * Collects the log's records. Entries are named by index, since batch numbers differ by member.
+   */
   private record Events(Parts parts, Path data) implements LogInspection.Visitor {
     @Override
     public void batch(LogInspection.Batch batch) {
@@ -143,10 +148,11 @@ public class DamagedEverywhereTest {
     }
   }
 
-  /** Returns the index and chain hash of each group's last entry. Equal results imply equal logs.
-  *
-  * @param without the number of trailing entries to ignore
-  */
+  /**
+   * Returns the index and chain hash of each group's last entry. Equal results imply equal logs.
+   *
+   * @param without the number of trailing entries to ignore
+   */
   public static Map<String, String> ends(Path data, int without) throws IOException {
     Map<String, String> ends = new TreeMap<>();
     PrintStream err = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
@@ -160,7 +166,8 @@ public class DamagedEverywhereTest {
   }
 
   private LostMajority inspectSurvivors() throws IOException {
-    return LostMajorityTest.inspectSurvivors(IDS.stream().map(directory::resolve).toArray(Path[]::new));
+    return LostMajorityTest.inspectSurvivors(
+        IDS.stream().map(directory::resolve).toArray(Path[]::new));
   }
 
   /**

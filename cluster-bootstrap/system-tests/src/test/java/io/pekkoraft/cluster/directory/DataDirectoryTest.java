@@ -53,8 +53,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_directory_is_new_only_once_even_without_a_start_marker()
-      throws IOException {
+  void a_group_directory_is_new_only_once_even_without_a_start_marker() throws IOException {
     try (DataDirectory data = open(temporary.resolve("data"), "a", 1)) {
       assertThat(data.group("counter").isNew()).isTrue();
       assertThat(data.group("counter").isNew()).isFalse();
@@ -63,8 +62,7 @@ class DataDirectoryTest {
 
   /** With a case-insensitive provider, the new group would find the old files and lose its own. */
   @Test
-  void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case()
-      throws IOException {
+  void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case() throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 1)) {
       data.group("counter").markStarted();
@@ -308,7 +306,8 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @EnumSource
-  void the_log_identifies_a_directory_whose_identity_file_is_damaged(Damage damage) throws IOException {
+  void the_log_identifies_a_directory_whose_identity_file_is_damaged(Damage damage)
+      throws IOException {
     Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     damage.to(path.resolve("IDENTITY"));
@@ -323,8 +322,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void without_a_local_log_a_damaged_identity_file_must_still_name_the_node()
-      throws IOException {
+  void without_a_local_log_a_damaged_identity_file_must_still_name_the_node() throws IOException {
     Path path = temporary.resolve("data");
     open(path, "a", 1).close();
     Files.writeString(path.resolve("IDENTITY"), "?", StandardOpenOption.APPEND);
@@ -334,7 +332,8 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @CsvSource({"IDENTITY, data directory", "INCARNATIONS, incarnations"})
-  void a_file_in_a_newer_format_is_not_treated_as_damaged(String file, String what) throws IOException {
+  void a_file_in_a_newer_format_is_not_treated_as_damaged(String file, String what)
+      throws IOException {
     Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     Files.writeString(
@@ -352,8 +351,10 @@ class DataDirectoryTest {
       data.group("kv").markStarted();
     }
     List<Path> durable = new ArrayList<>();
-    StorageProvider recordingSyncs = directory -> recordingSyncs(FILES.open(directory), directory, durable);
-    try (DataDirectory data = DataDirectory.open(recordingSyncs, path, "demo", NodeId.of("a"), () -> 6)) {
+    StorageProvider recordingSyncs =
+        directory -> recordingSyncs(FILES.open(directory), directory, durable);
+    try (DataDirectory data =
+        DataDirectory.open(recordingSyncs, path, "demo", NodeId.of("a"), () -> 6)) {
       assertThat(data.owner().incarnation()).isEqualTo(5);
       assertThat(durable).containsExactly(path);
       assertThat(data.group("kv").wasStarted()).isTrue();

@@ -216,7 +216,8 @@ public class LostMajorityTest {
   }
 
   @Test
-  void the_plan_ranks_the_survivors_and_recovery_is_refused_for_an_intact_majority() throws Exception {
+  void the_plan_ranks_the_survivors_and_recovery_is_refused_for_an_intact_majority()
+      throws Exception {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
     Path b = directory.resolve("b");
@@ -229,7 +230,8 @@ public class LostMajorityTest {
     }
     assertThatThrownBy(() -> inspectSurvivors(a, b))
         .hasMessageContainingAll("no majority is lost", "older copy");
-    assertThatThrownBy(() -> inspectSurvivors(a, a.resolve("."))).hasMessageContaining("is named twice");
+    assertThatThrownBy(() -> inspectSurvivors(a, a.resolve(".")))
+        .hasMessageContaining("is named twice");
     assertThatThrownBy(() -> inspectSurvivors(directory)).hasMessageContaining("no data directory");
 
     // A damaged member must rejoin as a new one, so it does not count towards a majority.

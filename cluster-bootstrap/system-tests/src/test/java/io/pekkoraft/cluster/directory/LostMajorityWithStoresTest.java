@@ -110,7 +110,8 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_sole_survivor_recovers_with_its_store_and_is_not_mistaken_for_a_witness() throws IOException {
+  void a_sole_survivor_recovers_with_its_store_and_is_not_mistaken_for_a_witness()
+      throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       String members = systems.members("a", "b", "c").replace("id = c", "witness = true, id = c");
       RaftGroup a = start(systems, "a", members);
@@ -126,7 +127,8 @@ class LostMajorityWithStoresTest {
 
       Files.delete(systems.data("a").resolve(DataDirectory.IDENTITY));
       Files.delete(systems.data("c").resolve(DataDirectory.IDENTITY));
-      assertThatThrownBy(() -> inspectSurvivors(systems.data("c"))).hasMessageContaining("'c' is a witness");
+      assertThatThrownBy(() -> inspectSurvivors(systems.data("c")))
+          .hasMessageContaining("'c' is a witness");
       try (LostMajority lost = inspectSurvivors(systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
@@ -135,7 +137,8 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void recovery_appends_the_newer_entries_from_the_compacted_log_of_another_survivor() throws IOException {
+  void recovery_appends_the_newer_entries_from_the_compacted_log_of_another_survivor()
+      throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");
@@ -158,7 +161,8 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void a_member_whose_store_is_ahead_of_its_log_rejects_writes_and_preserves_the_store() throws IOException {
+  void a_member_whose_store_is_ahead_of_its_log_rejects_writes_and_preserves_the_store()
+      throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       RaftGroup a = start(systems, "a", "");
       start(systems, "b", "");

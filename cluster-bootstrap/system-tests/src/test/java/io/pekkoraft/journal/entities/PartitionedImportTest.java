@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class PartitionedImportTest {
   @Test
-  void neither_an_interrupted_unlock_nor_a_rejected_import_leaves_a_partition_locked(@TempDir Path directory)
-      throws Exception {
+  void neither_an_interrupted_unlock_nor_a_rejected_import_leaves_a_partition_locked(
+      @TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       String settings =
           PATIENT + "pekko-raft.journal.partitions = 2\n" + new JdbcDatabase().config();

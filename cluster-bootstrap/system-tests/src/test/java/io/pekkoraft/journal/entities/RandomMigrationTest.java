@@ -137,7 +137,10 @@ class RandomMigrationTest {
       assertLocked();
     }
 
-    /** The first interruption is early, but follows the first write so that the journal stays locked. */
+    /**
+     * The first interruption is early, but follows the first write so that the journal stays
+     * locked.
+     */
     private void interruptTwice(Consumer<JournalMigration> action) {
       for (int latest : List.of(3, LEAST_REPORTS)) {
         AtomicInteger left =

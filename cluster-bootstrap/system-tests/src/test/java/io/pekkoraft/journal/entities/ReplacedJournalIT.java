@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a client that reconnects to a journal whose history has been replaced. Nodes a, b and c store the journal in RocksDB, and node d is the client. */
+/**
+ * Tests a client that reconnects to a journal whose history has been replaced. Nodes a, b and c
+ * store the journal in RocksDB, and node d is the client.
+ */
 @Tag("extended")
 @Tag("journal")
 class ReplacedJournalIT {
@@ -86,7 +89,8 @@ class ReplacedJournalIT {
   }
 
   @Test
-  void a_client_rejects_the_empty_journal_of_members_started_without_their_volumes() throws Exception {
+  void a_client_rejects_the_empty_journal_of_members_started_without_their_volumes()
+      throws Exception {
     kill("abc");
     start("abc", "unmounted");
     assertThat(ask("d", "between")).isEqualTo("stopped");

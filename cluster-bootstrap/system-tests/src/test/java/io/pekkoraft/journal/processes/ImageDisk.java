@@ -17,7 +17,11 @@ record ImageDisk(Path image, Path mountPoint) {
   private static final String CONTROL_FILE = "not-flushed";
   private static final int CONTROL_BYTES = 1 << 16;
 
-  /** A script that takes a process id, a directory and an image for each disk. It suspends all processes, so that none sees an I/O error, and then shuts ext4 down without a flush. It rejects a directory that is not on the given image. */
+  /**
+   * A script that takes a process id, a directory and an image for each disk. It suspends all
+   * processes, so that none sees an I/O error, and then shuts ext4 down without a flush. It rejects
+   * a directory that is not on the given image.
+   */
   private static final String POWER_OFF =
       """
       import fcntl, os, signal, struct, sys
