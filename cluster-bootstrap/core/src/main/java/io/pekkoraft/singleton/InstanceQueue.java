@@ -8,6 +8,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.EmptyLocalActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
@@ -50,11 +51,11 @@ final class InstanceQueue extends PausableQueue {
   private final Object drainLock = new Object();
   private volatile boolean isStarted;
   private volatile boolean isClosed;
-  private volatile boolean isLost;
+  private volatile boolean isAborted;
   private volatile boolean isCleanedUp;
   private volatile @Nullable Envelope stop;
 
-  /** True while {@link #stop} waits beside a bounded queue, which could have dropped it. */
+  /** True while {@link #stop} waits beside the wrapped queue. */
   private volatile boolean isStopAside;
 
   /** The number of messages ahead of a stop message that waits aside; negative until counted. */
@@ -96,9 +97,9 @@ final class InstanceQueue extends PausableQueue {
     return true;
   }
 
-  /** Stops an instance that has lost its name. It does not wait for a sender that is blocked. */
-  void stopAsLost() {
-    isLost = true;
+  /** Stops the instance after its handler. It does not wait for a sender that is blocked. */
+  void abort() {
+    isAborted = true;
     refuseOffers();
     ((InternalActorRef) owner).stop();
   }
@@ -120,7 +121,8 @@ final class InstanceQueue extends PausableQueue {
   void sendStop(Object message) {
     Envelope envelope = Envelope.apply(message, ActorRef.noSender(), system);
     stop = envelope;
-    if (messages instanceof BoundedMessageQueueSemantics) {
+    // A bounded queue could drop it, and the application's comparator does not expect a signal.
+    if (messages instanceof BoundedMessageQueueSemantics || message instanceof Signal) {
       isStopAside = true;
     } else {
       enqueue(owner, envelope);
@@ -218,7 +220,7 @@ final class InstanceQueue extends PausableQueue {
   private void giveBack(Envelope left) {
     if (!(left.sender() instanceof ViaProxy via)) {
       system.mailboxes().deadLetterMailbox().enqueue(owner, left);
-    } else if (isLost && !budget.isSpent()) {
+    } else if (isAborted && !budget.isSpent()) {
       proxy.tell(new SingletonProxy.Returned(left.message()), via.sender);
     } else {
       proxy.tell(left.message(), via.sender);

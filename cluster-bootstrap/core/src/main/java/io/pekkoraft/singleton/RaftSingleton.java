@@ -149,10 +149,7 @@ public final class RaftSingleton implements Extension {
         new SingletonCounters(name, system, TimeAndChance.of(system)::monotonicNanos);
     int bufferSize = settings.bufferSize();
     ActorRef<Object> proxy =
-        system.systemActorOf(
-            SingletonProxy.create(name, bufferSize, counters),
-            "pekko-raft-singleton-proxy-" + name,
-            dispatcher);
+        SingletonProxy.start(system, name, bufferSize, counters, INTERNAL_DISPATCHER);
     session.watch(sessionName, location -> proxy.tell(new SingletonProxy.Located(location)));
     if (configuration.hosts(settings)) {
       ActorRef<SingletonHost.Command> host =
@@ -163,7 +160,7 @@ public final class RaftSingleton implements Extension {
               dispatcher);
       session.offer(sessionName, new SingletonHost.Told(host, isPinned));
       counters.isOffered();
-      ShutdownForwarding.register(system, name, counters);
+      ShutdownForwarding.register(system, name, host, counters);
     }
     return new Started(settings, proxy, counters);
   }

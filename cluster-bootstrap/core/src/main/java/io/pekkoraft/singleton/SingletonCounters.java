@@ -28,6 +28,7 @@ final class SingletonCounters {
   private final AtomicLong lastWarning;
   private volatile boolean offered;
   private volatile boolean hasHosted;
+  private volatile boolean hasBegunHandOver;
   private volatile OptionalLong token = OptionalLong.empty();
 
   /** The length of the paused instance's mailbox; null unless an instance is paused. */
@@ -55,6 +56,14 @@ final class SingletonCounters {
   /** True if an instance has ever run in this process. */
   boolean hasHosted() {
     return hasHosted;
+  }
+
+  void beginsHandOver() {
+    hasBegunHandOver = true;
+  }
+
+  boolean hasBegunHandOver() {
+    return hasBegunHandOver;
   }
 
   boolean isHosting() {

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.Cluster;
@@ -26,6 +27,9 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
   /** What happens to the name, as the session says, and to the tenure. */
   interface Command {}
+
+  /** The coordinated shutdown has reached its last phases. */
+  record ShutdownEnds() implements Command {}
 
   private record Assigned(long token) implements Command {}
 
@@ -96,6 +100,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.LOOK))
         .onMessage(Tenure.Over.class, over -> onOver(over.token()))
         .onMessage(Tenure.GivenUp.class, givenUp -> onHandOver(givenUp.token()))
+        .onMessage(ShutdownEnds.class, ends -> tell(token, Tenure.Command.STOP_OVERDUE))
         .onSignal(PostStop.class, stopped -> onEnd())
         .build();
   }
@@ -164,7 +169,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         session.released(sessionName, asked);
       }
       handingOver = true;
-      local.proxy().tell(new SingletonProxy.HandOver(tenure));
+      local.counters().beginsHandOver();
+      local.proxy().tell(new SingletonProxy.HandOver(Adapter.toClassic(tenure)));
       // Other proxies keep their messages, because this process may end before a successor starts.
       session.acting(sessionName, asked, "");
     }
@@ -180,7 +186,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       // The tenure may be waiting for room in the mailbox, which a lost instance never makes.
       InstanceQueue current = queue;
       if (current != null) {
-        current.stopAsLost();
+        current.abort();
       }
     }
     return this;

@@ -1,107 +1,139 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.session.Session;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.Deploy;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.UntypedAbstractActor;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Forwards each message for a singleton, unchanged and once, to the acting instance, and buffers
  * messages while none is known. It follows the session, which never goes back to an older tenure.
  * Tokens cannot tell that here, because they may begin lower in a group that was formed again.
+ *
+ * <p>The backlog of an aborted instance can exceed Artery's send queue, so it is sent in batches.
+ * Each batch waits for the answer to an {@link Identify}, which a host of any version gives.
+ *
+ * <p>This is a classic actor, because it keeps each message's sender, and costs less per message.
  */
-final class SingletonProxy extends AbstractBehavior<Object> {
+final class SingletonProxy extends UntypedAbstractActor {
+  private static final Logger LOG = LoggerFactory.getLogger(SingletonProxy.class);
 
-  /** Where the name acts, as the session says. */
+  /** All singletons of a process share a send queue, which has 3,072 places by default. */
+  private static final int BATCH = 200;
+
+  private static final Duration IDENTIFY_INTERVAL = Duration.ofMillis(500);
+
+  /** The location of the instance, as the session reports it. */
   record Located(Optional<Session.Location> location) {}
 
   /** Sent by a tenure of this process, before the session can report its location. */
   record Started(long token, InstanceQueue queue) implements NoSerializationVerificationNeeded {}
 
-  /** Said by this process's own tenures: this one takes nothing any more. */
+  /** Sent when a tenure of this process accepts no more messages. */
   record Ended(long token) {}
 
   /** Passed on to the tenure behind the messages that this proxy has received before. */
-  record HandOver(ActorRef<Object> tenure) implements NoSerializationVerificationNeeded {}
+  record HandOver(ActorRef tenure) implements NoSerializationVerificationNeeded {}
 
-  /** A message from the mailbox of a lost instance. */
+  /** A message from the mailbox of an aborted instance. */
   record Returned(Object message) implements NoSerializationVerificationNeeded {}
 
-  private record Waiting(Object message, org.apache.pekko.actor.ActorRef sender) {}
+  private record Waiting(Object message, ActorRef sender) {}
 
   private final String name;
   private final SingletonCounters counters;
   private final int bufferSize;
   private final Queue<Waiting> buffer = new ArrayDeque<>();
 
-  /** These are older than the buffer's messages, and the pause's budget has limited them. */
-  private final Queue<Waiting> returned = new ArrayDeque<>();
+  /** These are older than the buffer's messages. They had room in a mailbox, so none is dropped. */
+  private final Queue<Waiting> backlog = new ArrayDeque<>();
 
+  private long batchNumber;
+  private @Nullable Cancellable identifying;
   private long locatedToken;
   private long endedToken;
-  private @Nullable ActorRef<Object> tenure;
+  private @Nullable ActorRef tenure;
 
   /** The instance in this process. Its messages skip the tenure, which saves a hop. */
   private @Nullable Started local;
 
-  private SingletonProxy(
-      ActorContext<Object> context, String name, int bufferSize, SingletonCounters counters) {
-    super(context);
+  private SingletonProxy(String name, int bufferSize, SingletonCounters counters) {
     this.name = name;
     this.counters = counters;
     this.bufferSize = bufferSize;
   }
 
-  static Behavior<Object> create(String name, int bufferSize, SingletonCounters counters) {
-    return Behaviors.setup(context -> new SingletonProxy(context, name, bufferSize, counters));
+  static org.apache.pekko.actor.typed.ActorRef<Object> start(
+      ActorSystem<?> system,
+      String name,
+      int bufferSize,
+      SingletonCounters counters,
+      String dispatcher) {
+    Props props =
+        Props.create(SingletonProxy.class, () -> new SingletonProxy(name, bufferSize, counters))
+            .withDispatcher(dispatcher)
+            .withMailbox("pekko.actor.typed.default-mailbox")
+            .withDeploy(Deploy.local());
+    return Adapter.toTyped(
+        ((ExtendedActorSystem) system.classicSystem())
+            .systemActorOf(props, "pekko-raft-singleton-proxy-" + name));
   }
 
   @Override
-  public Receive<Object> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Located.class, this::onLocated)
-        .onMessage(Ended.class, this::onEnded)
-        .onMessage(Started.class, this::onStarted)
-        .onMessage(HandOver.class, this::onHandOver)
-        .onMessage(Returned.class, this::onReturned)
-        .onAnyMessage(this::onMessage)
-        .build();
-  }
-
-  private Behavior<Object> onMessage(Object message) {
-    deliver(message, Adapter.toClassic(getContext()).sender());
-    return this;
-  }
-
-  private Behavior<Object> onHandOver(HandOver handOver) {
-    handOver.tenure().tell(Tenure.Command.HAND_OVER);
-    return this;
-  }
-
-  private Behavior<Object> onReturned(Returned one) {
-    if (tenure != null) {
-      return onMessage(one.message());
+  public void onReceive(Object message) {
+    if (message instanceof Located located) {
+      onLocated(located);
+    } else if (message instanceof Started started) {
+      local = started;
+    } else if (message instanceof Ended ended) {
+      onEnded(ended);
+    } else if (message instanceof HandOver handOver) {
+      handOver.tenure().tell(Tenure.Command.HAND_OVER, ActorRef.noSender());
+    } else if (message instanceof Returned returned) {
+      onReturned(returned);
+    } else if (message instanceof ActorIdentity identity) {
+      onIdentity(identity);
+    } else {
+      forward(message, getSender());
     }
-    returned.add(new Waiting(one.message(), Adapter.toClassic(getContext()).sender()));
-    counters.buffered(1);
-    return this;
   }
 
-  private void deliver(Object message, org.apache.pekko.actor.ActorRef sender) {
+  @Override
+  public void postStop() {
+    stopIdentifying();
+  }
+
+  private void forward(Object message, ActorRef sender) {
+    if (tenure == null || backlog.isEmpty()) {
+      deliver(message, sender);
+    } else {
+      // The oldest message leaves instead, so the order holds and the backlog cannot grow.
+      backlog.add(new Waiting(message, sender));
+      Waiting oldest = backlog.remove();
+      deliver(oldest.message(), oldest.sender());
+    }
+  }
+
+  private void deliver(Object message, ActorRef sender) {
     if (tenure == null) {
       keep(new Waiting(message, sender));
     } else if (local == null || local.token() != locatedToken) {
-      Adapter.toClassic(tenure).tell(message, sender);
+      tenure.tell(message, sender);
     } else if (!local.queue().offer(message, sender)) {
       keep(new Waiting(message, sender));
     }
@@ -110,66 +142,98 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   private void keep(Waiting waiting) {
     buffer.add(waiting);
     if (buffer.size() > bufferSize) {
-      counters.dropped(buffer.remove().message(), getContext().getSelf());
+      counters.dropped(buffer.remove().message(), Adapter.toTyped(getSelf()));
     } else {
       counters.buffered(1);
     }
   }
 
-  private Behavior<Object> onStarted(Started started) {
-    local = started;
-    return this;
+  private void onReturned(Returned returned) {
+    backlog.add(new Waiting(returned.message(), getSender()));
+    counters.buffered(1);
+    if (identifying == null) {
+      requestBatch();
+    }
   }
 
-  private Behavior<Object> onLocated(Located located) {
-    if (located.location().isEmpty()) {
-      if (tenure != null) {
-        forget("nobody is known to act");
+  private void requestBatch() {
+    stopIdentifying();
+    if (tenure != null && !backlog.isEmpty()) {
+      Identify identify = new Identify(batchNumber);
+      tenure.tell(identify, getSelf());
+      identifying =
+          getContext()
+              .getSystem()
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  IDENTIFY_INTERVAL,
+                  IDENTIFY_INTERVAL,
+                  tenure,
+                  identify,
+                  getContext().getDispatcher(),
+                  getSelf());
+    }
+  }
+
+  /** Late answers are ignored from now on. */
+  private void stopIdentifying() {
+    batchNumber++;
+    if (identifying != null) {
+      identifying.cancel();
+      identifying = null;
+    }
+  }
+
+  private void onIdentity(ActorIdentity identity) {
+    if (identity.getActorRef().isPresent()
+        && identity.correlationId() instanceof Long number
+        && number == batchNumber) {
+      for (int left = Math.min(BATCH, backlog.size()); left > 0; left--) {
+        Waiting waiting = backlog.remove();
+        counters.buffered(-1);
+        deliver(waiting.message(), waiting.sender());
       }
-      return this;
+      requestBatch();
     }
-    Session.Location location = located.location().get();
-    if (location.token() != endedToken) {
-      send(location);
+  }
+
+  private void onLocated(Located located) {
+    if (located.location().isPresent()) {
+      located.location().filter(at -> at.token() != endedToken).ifPresent(this::send);
+    } else if (tenure != null) {
+      forget("nobody is known to act");
     }
-    return this;
   }
 
   private void send(Session.Location location) {
     locatedToken = location.token();
-    tenure = ActorRefResolver.get(getContext().getSystem()).resolveActorRef(location.actorPath());
+    tenure = getContext().provider().resolveActorRef(location.actorPath());
     counters.actsAt(location.actorPath());
-    getContext()
-        .getLog()
-        .info(
-            "Singleton '{}' acts at {}, {} messages were waiting",
-            name,
-            location.actorPath(),
-            returned.size() + buffer.size());
-    flush(returned);
-    flush(buffer);
-  }
-
-  private void flush(Queue<Waiting> queue) {
-    for (int left = queue.size(); left > 0; left--) {
-      Waiting waiting = queue.remove();
+    LOG.info(
+        "Singleton '{}' acts at {}, {} messages were waiting",
+        name,
+        location.actorPath(),
+        backlog.size() + buffer.size());
+    for (int left = buffer.size(); left > 0; left--) {
+      Waiting waiting = buffer.remove();
       counters.buffered(-1);
-      deliver(waiting.message(), waiting.sender());
+      forward(waiting.message(), waiting.sender());
     }
+    requestBatch();
   }
 
-  private Behavior<Object> onEnded(Ended ended) {
+  private void onEnded(Ended ended) {
     endedToken = ended.token();
     local = null;
     if (endedToken == locatedToken) {
       forget("its instance here has ended");
     }
-    return this;
   }
 
   private void forget(String why) {
     tenure = null;
+    stopIdentifying();
     counters.actsAt(null);
-    getContext().getLog().info("Singleton '{}': {}; messages wait until somebody acts", name, why);
+    LOG.info("Singleton '{}': {}; messages wait until somebody acts", name, why);
   }
 }

@@ -36,7 +36,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     LOST,
     /** The instance has taken its stop message from the queue. */
     STOP_TAKEN,
-    /** An instance without a stop message has had its time to stop. */
+    /** The instance has had its time to stop. */
     STOP_OVERDUE,
     STILL_STOPPING,
     /** Nobody sends here any more. */
@@ -223,41 +223,47 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onStopTaken() {
-    isDraining = singleton.stopMessage().isEmpty();
+    isDraining = true;
     limitDraining();
     return this;
   }
 
-  /** A behavior that handles all signals ignores the one that stops it. A pause does not count. */
+  /**
+   * Limits the time to stop, because no shutdown ends a rebalancing. A behavior that handles all
+   * signals ignores the one that stops it, and another may wait for a message that the proxies keep
+   * for its successor. A pause does not count.
+   */
   private void limitDraining() {
     if (isDraining && !paused) {
-      var limit =
+      long phaseNanos =
           CoordinatedShutdown.get(getContext().getSystem())
-              .timeout(CoordinatedShutdown.PhaseClusterExiting());
-      timers.startSingleTimer(Command.STOP_OVERDUE, Duration.ofNanos(limit.toNanos()));
+              .timeout(CoordinatedShutdown.PhaseClusterExiting())
+              .toNanos();
+      // Pekko's instance can use that whole phase, and the rest of the shutdown after it.
+      int phases = singleton.stopMessage().isPresent() ? 2 : 1;
+      timers.startSingleTimer(
+          Command.STOP_OVERDUE, Duration.ofNanos(phaseNanos).multipliedBy(phases));
     }
   }
 
   private Behavior<Object> onStopOverdue() {
     stopAtOnce(
-        "has no stop message, and has not stopped within"
-            + " pekko.coordinated-shutdown.phases.cluster-exiting.timeout");
+        "has not stopped in time (raise pekko.coordinated-shutdown.phases.cluster-exiting.timeout"
+            + " if it needs longer)");
     return this;
   }
 
   private Behavior<Object> lost() {
-    queue.stopAsLost();
     stopAtOnce("is lost");
     return forgetLater();
   }
 
   private void stopAtOnce(String why) {
     if (phase != Phase.ABORTED && !stopped) {
-      queue.close();
+      queue.abort();
       getContext()
           .getLog()
           .warn("Singleton '{}' with token {} {}: stopped at once", singleton.name(), token, why);
-      getContext().stop(instance);
       timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
     }
     phase = Phase.ABORTED;

@@ -31,6 +31,7 @@ class SingletonStopTest {
 
   private final Instances instances = Instances.of("slow");
   private final List<String> heard = new ArrayList<>();
+  private Duration timeToStop = Duration.ofSeconds(10);
 
   private ActorRef<String> proxy(ActorSystem<?> system) {
     Behavior<String> slow =
@@ -40,7 +41,7 @@ class SingletonStopTest {
                     message -> {
                       heard.add(message);
                       if (message.equals("stop")) {
-                        timers.startSingleTimer("finished", Duration.ofSeconds(10));
+                        timers.startSingleTimer("finished", timeToStop);
                       }
                       return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
                     }));
@@ -79,7 +80,7 @@ class SingletonStopTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 150", "5, 4, 50"})
+  @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 150", "5, 4, 50", "3, 5, 2500", "5, 6, 2000"})
   void it_finishes_when_all_processes_stop_and_its_host_is_the_last_to_begin(
       int processes, long seed, long laterMillis) {
     try (ApplicationCluster cluster = start(processes, seed)) {
@@ -91,6 +92,47 @@ class SingletonStopTest {
           "all have ended",
           Duration.ofSeconds(1),
           () -> cluster.names().stream().noneMatch(cluster::isRunning));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void it_finishes_when_the_processes_begin_to_stop_a_second_apart(int processes) {
+    try (ApplicationCluster cluster = start(processes, 1)) {
+      for (String name : cluster.others(host())) {
+        cluster.machine(name).beginTermination(() -> {});
+        cluster.elapse(Duration.ofSeconds(1));
+      }
+      cluster.terminate(host());
+      assertThat(heard).containsExactly("stop", "finished");
+    }
+  }
+
+  @Test
+  void a_member_that_takes_the_majority_away_waits_three_seconds_for_a_host_that_stays() {
+    try (ApplicationCluster cluster = start(3, 1)) {
+      List<String> others = cluster.others(host());
+      cluster.terminate(others.get(0));
+      assertThat(timeToTerminate(cluster, others.get(1)))
+          .isBetween(Duration.ofSeconds(3), Duration.ofSeconds(4));
+    }
+  }
+
+  @Test
+  void no_message_is_lost_if_it_outlasts_the_shutdown() {
+    timeToStop = Duration.ofHours(1);
+    try (ApplicationCluster cluster = start(3, 1)) {
+      String host = host();
+      String sender = cluster.others(host).get(0);
+      ActorRef<String> proxy = cluster.on(sender, this::proxy);
+      cluster.machine(host).beginTermination(() -> {});
+      for (int i = 0; i < 100; i++) {
+        cluster.machine(sender).run(() -> proxy.tell("job"));
+        cluster.elapse(Duration.ofMillis(2));
+      }
+      cluster.await("the host ends", Duration.ofSeconds(14), () -> !cluster.isRunning(host));
+      cluster.elapse(Duration.ofSeconds(2));
+      assertThat(Collections.frequency(heard, "job")).isEqualTo(100);
     }
   }
 

@@ -12,10 +12,12 @@ import io.pekkoraft.singleton.example.WithRaftSingleton;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -57,15 +59,37 @@ class AcrossNodesTest {
     b.session.offered(NAME).handOver(7);
     assertThat(b.session.released.poll(20, TimeUnit.SECONDS)).isEqualTo(7);
     a.proxy.tell(new Next(answers.ref())); // Nobody told a's proxy yet.
-    answers.awaitAssert(
-        Duration.ofSeconds(20),
-        () -> {
-          assertThat(b.singletons.status("invoice-numbers").orElseThrow().buffered()).isEqualTo(1);
-          return true;
-        });
+    awaitAtB(SingletonStatus::buffered, 1);
     Location atA = a.assign(9);
     b.session.located(NAME, Optional.of(atA));
     answers.expectMessage(new Issued(2));
+  }
+
+  @Test
+  void a_backlog_that_exceeds_the_send_queue_reaches_the_successor() throws Exception {
+    int backlog = 10_000;
+    b.session.located(NAME, Optional.of(b.assign(7)));
+    b.session.holdNothing(NAME);
+    ActorRef<Issued> replyTo =
+        ActorRefResolver.get(b.system)
+            .resolveActorRef(ActorRefResolver.get(a.system).toSerializationFormat(answers.ref()));
+    for (int i = 0; i < backlog; i++) {
+      b.proxy.tell(new Next(replyTo));
+    }
+    awaitAtB(SingletonStatus::kept, backlog);
+    b.session.offered(NAME).lost(7);
+    awaitAtB(SingletonStatus::buffered, backlog);
+    b.session.located(NAME, Optional.of(a.assign(9)));
+    assertThat(answers.receiveSeveralMessages(backlog, Duration.ofSeconds(20)))
+        .endsWith(new Issued(backlog));
+  }
+
+  private void awaitAtB(ToIntFunction<SingletonStatus> count, int expected) {
+    answers.awaitAssert(
+        Duration.ofSeconds(20),
+        () ->
+            assertThat(count.applyAsInt(b.singletons.status("invoice-numbers").orElseThrow()))
+                .isEqualTo(expected));
   }
 
   /** A process of the application. */

@@ -2,20 +2,24 @@ package io.pekkoraft.singleton;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.dispatch.ControlMessage;
+import org.apache.pekko.dispatch.UnboundedPriorityMailbox;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,13 @@ class InstanceMailboxTest {
 
   private record Urgent() implements ControlMessage {}
 
+  /** A mailbox whose comparator knows only the application's messages. */
+  public static final class LowestFirst extends UnboundedPriorityMailbox {
+    public LowestFirst(ActorSystem.Settings settings, Config config) {
+      super(Comparator.comparing(envelope -> (Integer) envelope.message()));
+    }
+  }
+
   private final ScriptedSession session = new ScriptedSession();
   private final List<Object> heard = new ArrayList<>();
   private final ApplicationCluster cluster =
@@ -37,6 +48,7 @@ class InstanceMailboxTest {
           .config(
               """
               pekko.actor.deployment."/*/2/instance".mailbox = pekko.actor.mailbox.unbounded-control-aware-queue-based
+              lowest-first.mailbox-type = "io.pekkoraft.singleton.InstanceMailboxTest$LowestFirst"
               """)
           .start();
 
@@ -112,6 +124,40 @@ class InstanceMailboxTest {
     cluster.elapse(Duration.ofSeconds(9));
     assertThat(session.released).isEmpty();
     cluster.elapse(Duration.ofSeconds(2));
+    assertThat(session.released).containsExactly(1L);
+  }
+
+  @Test
+  void a_handover_ends_although_the_instance_waits_for_a_reply_through_the_proxy() {
+    session.hold(NAME, 1);
+    ActorRef<Object> proxy =
+        startPaused(RaftSingletonActor.of(listener, "one").withStopMessage("stop"), 1);
+    run(() -> session.offered(NAME).handOver(1));
+    run(() -> proxy.tell("reply"));
+    cluster.elapse(Duration.ofSeconds(19));
+    assertThat(session.released).isEmpty();
+    cluster.elapse(Duration.ofSeconds(1));
+    assertThat(session.released).containsExactly(1L);
+    assertThat(heard).containsExactly("started", "stop");
+  }
+
+  @Test
+  void the_comparator_of_a_priority_mailbox_does_not_see_the_stop_signal() {
+    Behavior<Object> plain =
+        Behaviors.receiveMessage(
+            message -> {
+              heard.add(message);
+              return Behaviors.same();
+            });
+    ActorRef<Object> proxy =
+        startPaused(
+            RaftSingletonActor.of(plain, "one")
+                .withProps(MailboxSelector.fromConfig("lowest-first")),
+            1);
+    run(() -> List.of(3, 1, 2).forEach(proxy::tell));
+    run(() -> session.offered(NAME).handOver(1));
+    run(() -> session.hold(NAME, 1));
+    assertThat(heard).containsExactly(1, 2, 3);
     assertThat(session.released).containsExactly(1L);
   }
 

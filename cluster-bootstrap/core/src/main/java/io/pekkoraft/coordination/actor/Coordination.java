@@ -98,7 +98,7 @@ public final class Coordination {
                         ? reply.from()
                         : null);
     actor.set(speaking);
-    HandOverBarrier.register(system, settings, session, hosted == null ? null : hosted.table());
+    HandOverBarrier.register(system, settings, session, hosted, addresses);
     return new ApplicationSession(system, session);
   }
 

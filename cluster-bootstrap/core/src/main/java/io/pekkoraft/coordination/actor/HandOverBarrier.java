@@ -1,13 +1,17 @@
 package io.pekkoraft.coordination.actor;
 
-import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.coordination.actor.Coordination.Hosted;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
@@ -27,7 +31,8 @@ import scala.concurrent.ExecutionContext;
 /**
  * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
  * the singletons of this process have stopped. A member also waits for the singletons of other
- * processes that shut down, because those need a majority for their leases and their journal.
+ * processes that shut down, because those need a majority for their leases and their journal. If no
+ * majority stays, it first waits a few seconds for their shutdowns to begin.
  *
  * <p>The actor exists from the start of the shutdown, so a member learns of another process's
  * shutdown by looking it up there. No instance waits for a barrier, so barriers cannot block each
@@ -48,6 +53,9 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Duration INTERVAL = Duration.ofMillis(25);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
+  /** Kubernetes and Docker Compose signal the processes of a full stop up to this far apart. */
+  private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
+
   /** After so many election timeouts without a leader, the majority is assumed to be gone. */
   private static final int LONGEST_ELECTION = 6;
 
@@ -59,13 +67,18 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private record Await(String phase, CompletableFuture<Done> passed)
       implements NoSerializationVerificationNeeded {}
 
+  private record Members(Configuration configuration)
+      implements NoSerializationVerificationNeeded {}
+
   private final CoordinationSettings settings;
   private final LocalSession session;
-  private final @Nullable CoordinationTable table;
+  private final @Nullable Hosted hosted;
+  private final Supplier<Map<NodeId, String>> addresses;
   private final TimeAndChance clock;
   private final Set<String> answered = new HashSet<>();
   private final Set<String> shuttingDown = new HashSet<>();
   private CompletableFuture<Done> passed = new CompletableFuture<>();
+  private @Nullable Configuration members;
   private boolean awaitsOwn;
   private long awaitedNanos;
   private boolean hasSeenOtherHost;
@@ -76,28 +89,34 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private HandOverBarrier(
       CoordinationSettings settings,
       LocalSession session,
-      @Nullable CoordinationTable table,
+      @Nullable Hosted hosted,
+      Supplier<Map<NodeId, String>> addresses,
       TimeAndChance clock) {
     this.settings = settings;
     this.session = session;
-    this.table = table;
+    this.hosted = hosted;
+    this.addresses = addresses;
     this.clock = clock;
     neededNanos = clock.monotonicNanos();
   }
 
   /**
-   * @param table the state of this process's member; null in a client
+   * @param hosted this process's member; null in a client
+   * @param addresses the addresses of the members' actor systems
    */
   static void register(
       ActorSystem<?> system,
       CoordinationSettings settings,
       LocalSession session,
-      @Nullable CoordinationTable table) {
+      @Nullable Hosted hosted,
+      Supplier<Map<NodeId, String>> addresses) {
     String name = settings.sessionName() + "-shutdown";
     Props props =
         Props.create(
                 HandOverBarrier.class,
-                () -> new HandOverBarrier(settings, session, table, TimeAndChance.of(system)))
+                () ->
+                    new HandOverBarrier(
+                        settings, session, hosted, addresses, TimeAndChance.of(system)))
             .withDispatcher("pekko.actor.internal-dispatcher")
             .withDeploy(Deploy.local());
     Tasks tasks = new Tasks((ExtendedActorSystem) system.classicSystem(), props, name);
@@ -145,6 +164,17 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   }
 
   @Override
+  public void preStart() {
+    if (hosted != null) {
+      ActorRef self = getSelf();
+      hosted
+          .group()
+          .status()
+          .thenAccept(status -> self.tell(new Members(status.configuration()), self));
+    }
+  }
+
+  @Override
   public Receive createReceive() {
     return receiveBuilder()
         .match(Await.class, this::onAwait)
@@ -156,6 +186,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
                     "Raise pekko.coordinated-shutdown.phases."
                         + PHASE
                         + ".timeout to give them more time."))
+        .match(Members.class, found -> members = found.configuration())
         .match(ActorIdentity.class, this::onIdentity)
         .build();
   }
@@ -193,21 +224,41 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private boolean isNeededByOthers() {
     long now = clock.monotonicNanos();
     boolean awaitsAnswer = false;
+    boolean mayHostFollow = false;
     for (String host : otherHosts()) {
       hasSeenOtherHost = true;
       if (shuttingDown.contains(host)) {
         neededNanos = now;
       } else {
-        getContext()
-            .actorSelection(host + getSelf().path().toStringWithoutAddress())
-            .tell(new Identify(host), getSelf());
+        lookUp(host);
+        mayHostFollow = true;
         awaitsAnswer |= !answered.contains(host) && now - awaitedNanos < LOOKUP_TIMEOUT.toNanos();
       }
     }
     // The signals of a full stop do not arrive at the same instant. After a release, the host and
     // the other members still have to learn that it is committed.
     boolean isInGrace = now - neededNanos < settings.electionTimeout().toNanos() / 2;
-    return awaitsAnswer || (hasSeenOtherHost && isInGrace);
+    boolean awaitsHost =
+        mayHostFollow && now - neededNanos < LONGEST_SKEW.toNanos() && !doesMajorityStay();
+    return awaitsAnswer || awaitsHost || (hasSeenOtherHost && isInGrace);
+  }
+
+  /** Asks the other members again, and returns what their answers show so far. */
+  private boolean doesMajorityStay() {
+    Map<NodeId, String> known = addresses.get();
+    known.values().stream()
+        .filter(address -> !address.equals(session.id().name()) && !shuttingDown.contains(address))
+        .sorted()
+        .forEach(this::lookUp);
+    return members != null
+        && members.isMajority(
+            id -> answered.contains(known.get(id)) && !shuttingDown.contains(known.get(id)));
+  }
+
+  private void lookUp(String process) {
+    getContext()
+        .actorSelection(process + getSelf().path().toStringWithoutAddress())
+        .tell(new Identify(process), getSelf());
   }
 
   private void onIdentity(ActorIdentity identity) {
@@ -219,9 +270,9 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   }
 
   private List<String> otherHosts() {
-    return table == null
+    return hosted == null
         ? List.of()
-        : table.view().entries().stream()
+        : hosted.table().view().entries().stream()
             .filter(entry -> entry.isChained() && isSingleton(entry.name()))
             .map(entry -> entry.holder().name())
             .filter(host -> !host.equals(session.id().name()))
