@@ -1,17 +1,22 @@
 package io.pekkoraft.downing.actor;
 
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of entities and singletons that lack the gate or the node's lease. It looks at the actors
- * that start, because settings from code escape the {@link GateCheck}. Safe for any thread.
+ * Warns of entities and singletons that lack the gate, the node's lease or a safe coordinator. It
+ * looks at the actors that start, because settings from code escape the {@link GateCheck}. Safe for
+ * any thread.
  */
 final class ActorCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -43,11 +48,40 @@ final class ActorCheck {
     }
   }
 
-  void onEntity(ActorRef entity) {
-    ActorPath shard = entity.path().parent();
-    if (checked.add(shard.parent())) {
-      check(entity, shard.parent(), names.ofShard(shard));
+  void onEntity(ActorRef entity, ActorRef shard) {
+    ActorPath region = shard.path().parent();
+    if (checked.add(region)) {
+      check(entity, region, names.ofShard(shard.path()));
+      checkCoordinatorWrites(shard, region);
     }
+  }
+
+  private static void checkCoordinatorWrites(ActorRef shard, ActorPath region) {
+    try {
+      if (!writesToAllNodes(shard)) {
+        LOG.warn(
+            "The settings of {} do not have coordinator-state.write-majority-plus = all. So an"
+                + " entity can run twice when only a minority of the nodes remains. Create those"
+                + " settings from the actor system, and keep that value.",
+            region);
+      }
+    } catch (ReflectiveOperationException | RuntimeException otherPekko) {
+      LOG.warn("The settings of {} cannot be checked in this Pekko version.", region, otherPekko);
+    }
+  }
+
+  /** Sharding is not among our dependencies, so its settings are read by reflection. */
+  private static boolean writesToAllNodes(ActorRef shard) throws ReflectiveOperationException {
+    Object actor = ((ActorCell) ((ActorRefWithCell) shard).underlying()).actor();
+    Field field =
+        Stream.of(actor.getClass().getDeclaredFields())
+            .filter(one -> one.getType().getSimpleName().equals("ClusterShardingSettings"))
+            .findAny()
+            .orElseThrow();
+    field.setAccessible(true);
+    Object tuning = field.getType().getMethod("tuningParameters").invoke(field.get(actor));
+    Object plus = tuning.getClass().getMethod("coordinatorStateWriteMajorityPlus").invoke(tuning);
+    return plus.equals(Integer.MAX_VALUE);
   }
 
   void onSingleton(ActorRef singleton) {

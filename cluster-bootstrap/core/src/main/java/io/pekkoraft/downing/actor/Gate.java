@@ -102,7 +102,7 @@ final class Gate implements Extension {
     ActorRef parent = ((InternalActorRef) actor).getParent();
     String parentClass = LocalWork.className(parent);
     if (parentClass.equals(ChosenMailbox.SHARD)) {
-      check.onEntity(actor);
+      check.onEntity(actor, parent);
     } else if (parentClass.equals(ChosenMailbox.MANAGER)) {
       work.addManager(parent);
       check.onSingleton(actor);

@@ -113,11 +113,14 @@ class SettingsFromCodeIT {
     entities("supervised", supervised(counted("supervised")), sharding);
     singleton("singletonManagerFree", ClusterSingletonManagerSettings.create(noLease("singleton")));
     entities("free", counted("free"), ClusterShardingSettings.create(noLease("sharding")));
+    Config majority = changed("sharding", "coordinator-state.write-majority-plus = 3");
+    entities("majority", counted("majority"), ClusterShardingSettings.create(majority));
 
     assertThat(warnings).anyMatch(line -> line.contains("split-brain-resolver.stable-after"));
     untilWarned("/renamed/job", "\"/renamed/*\".mailbox");
     untilWarned("/supervised/", "withMailbox");
     untilWarned("/singletonManagerFree", "pekko-raft.downing.lease");
+    untilWarned("/sharding/majority", "write-majority-plus = all");
     untilWarned("/sharding/free", "pekko-raft.downing.lease");
     assertThat(warnings)
         .noneMatch(
@@ -139,7 +142,11 @@ class SettingsFromCodeIT {
   }
 
   private Config noLease(String section) {
-    return ConfigFactory.parseString("use-lease = \"\"")
+    return changed(section, "use-lease = \"\"");
+  }
+
+  private Config changed(String section, String setting) {
+    return ConfigFactory.parseString(setting)
         .withFallback(system.settings().config().getConfig("pekko.cluster." + section));
   }
 
