@@ -169,6 +169,10 @@ public final class NodeAgent {
     return hasAbortedEntities || hasAbortedSingletons;
   }
 
+  public boolean hasAbortedEntities() {
+    return hasAbortedEntities;
+  }
+
   public State state() {
     return state;
   }

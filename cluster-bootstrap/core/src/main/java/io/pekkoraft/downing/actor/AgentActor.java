@@ -31,10 +31,13 @@ final class AgentActor extends AbstractBehavior<Object> {
   private static final int PATIENCE = 2;
 
   /**
-   * The node is shutting down. The future completes when the log has recorded that, or after an
-   * election timeout. A downed node first stops its work, for which Pekko has not waited.
+   * The node is shutting down. The future completes when the log has recorded that, or when a
+   * further wait is of no use. A downed node first stops its work, for which Pekko has not waited.
+   *
+   * @param limitNanos how long an idle node waits for a leader
    */
-  record Resign(CompletableFuture<Done> recorded) implements NoSerializationVerificationNeeded {}
+  record Resign(CompletableFuture<Done> recorded, long limitNanos)
+      implements NoSerializationVerificationNeeded {}
 
   private enum Nudge implements DeadLetterSuppression {
     LEASE_WANTED
@@ -72,6 +75,7 @@ final class AgentActor extends AbstractBehavior<Object> {
     gate = Gate.of(context.getSystem());
     status = DowningStatus.of(context.getSystem());
     lookedNanos = clock.monotonicNanos();
+    answeredNanos = lookedNanos;
     agent =
         new NodeAgent(
             cluster.self(), settings.times(), cluster.logDecides(), cluster, epoch, lookedNanos);
@@ -125,10 +129,9 @@ final class AgentActor extends AbstractBehavior<Object> {
       unanswered++;
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
     }
-    boolean isOver = report == null || now - resignedNanos >= settings.times().electionNanos();
     // A node that has left must end within its removal margin, and its actors have had their time.
     boolean awaitsStop = gate.isStopping() && agent.resigned() != Expulsion.Cause.LEFT;
-    if (resign != null && isOver && !awaitsStop) {
+    if (resign != null && (report == null || !awaitsExpulsion(resign, now)) && !awaitsStop) {
       resign.recorded().complete(Done.done());
     }
     if (now - lookedNanos >= settings.times().electionNanos()) {
@@ -136,6 +139,17 @@ final class AgentActor extends AbstractBehavior<Object> {
       receivers.stream().filter(address -> !address.isEmpty()).forEach(members::ask);
     }
     return answerLeases();
+  }
+
+  /**
+   * An idle node waits through an election. If its resignation were lost, the nodes that stay would
+   * take it for busy, and start nothing during the removal margin.
+   */
+  private boolean awaitsExpulsion(Resign request, long now) {
+    boolean isIdle = agent.resigned() == Expulsion.Cause.LEFT && !agent.hasAbortedWork();
+    long waitedNanos = Math.max(now - resignedNanos, now - answeredNanos);
+    return now - resignedNanos < settings.times().electionNanos()
+        || (isIdle && cluster.hasStayingMember() && waitedNanos < request.limitNanos());
   }
 
   private Behavior<Object> onEnvelope(DowningEnvelope envelope) {
@@ -159,7 +173,8 @@ final class AgentActor extends AbstractBehavior<Object> {
     resign = request;
     resignedNanos = clock.monotonicNanos();
     agent.resign(Expulsion.Cause.LEFT);
-    if (agent.hasAbortedWork()) {
+    // After the preparation Pekko stops no singleton, however long the phases are.
+    if (cluster.isPreparedForFullShutdown() ? agent.hasAbortedEntities() : agent.hasAbortedWork()) {
       status.abortedWork();
     }
     return onTick();

@@ -13,6 +13,12 @@ interface ClusterMembership extends ClusterPort {
   /** False if the node has another downing provider. */
   boolean logDecides();
 
+  /** Whether another member does not shut down, as far as this node knew while it was a member. */
+  boolean hasStayingMember();
+
+  /** Whether {@code prepareForFullClusterShutdown} was called. Any thread may ask. */
+  boolean isPreparedForFullShutdown();
+
   /** The actor has to pass the events to {@link #onEvent}. */
   void subscribe(ActorRef<Object> actor);
 

@@ -125,13 +125,15 @@ public final class Downing {
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
             envelope -> members.addresses().contains(envelope.from()));
     // The phases that hand shards and singletons over have ended, possibly by their timeouts.
+    String phase = CoordinatedShutdown.PhaseClusterExitingDone();
+    long limitNanos = CoordinatedShutdown.get(system).timeout(phase).toNanos() / 5 * 4;
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseClusterExitingDone(),
+            phase,
             "pekko-raft-resign",
             () -> {
               CompletableFuture<Done> recorded = new CompletableFuture<>();
-              agent.tell(new AgentActor.Resign(recorded));
+              agent.tell(new AgentActor.Resign(recorded, limitNanos));
               return recorded;
             });
     return agent;

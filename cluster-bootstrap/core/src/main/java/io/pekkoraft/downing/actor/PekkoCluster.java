@@ -48,6 +48,7 @@ final class PekkoCluster implements ClusterMembership {
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> quarantined = new HashSet<>();
   private boolean isExpelledForCut;
+  private boolean hadStayingMember;
   private volatile boolean isPreparedForFullShutdown;
 
   PekkoCluster(
@@ -97,6 +98,7 @@ final class PekkoCluster implements ClusterMembership {
       onMember(change, agent);
     } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {
       // Pekko announces next that all members are removed, which must not be reported as true.
+      hadStayingMember = hasStayingMember();
       agent.resign(Expulsion.Cause.LEFT);
     } else if (event instanceof QuarantinedEvent by) {
       quarantined.add(by.uniqueAddress().uid());
@@ -137,8 +139,18 @@ final class PekkoCluster implements ClusterMembership {
     }
   }
 
-  /** Whether {@code prepareForFullClusterShutdown} was called. Any thread may ask. */
-  boolean isPreparedForFullShutdown() {
+  @Override
+  public boolean hasStayingMember() {
+    return hadStayingMember
+        || members.values().stream()
+            .anyMatch(
+                one ->
+                    one.status().equals(MemberStatus.up())
+                        && !one.address().equals(cluster.selfAddress()));
+  }
+
+  @Override
+  public boolean isPreparedForFullShutdown() {
     return isPreparedForFullShutdown;
   }
 

@@ -42,22 +42,7 @@ class SlowLinksTest {
 
   @BeforeEach
   void all_run() {
-    cluster.elapse(Duration.ofSeconds(5));
-    List<StandInClusterNode> nodes = new ArrayList<>();
-    for (String name : cluster.names()) {
-      StandInClusterNode node =
-          new StandInClusterNode(
-              cluster.system(name), nodes.size() + 1, other -> true, expulsions::add);
-      nodes.forEach(node::join);
-      nodes.add(node);
-    }
-    List<String> members = nodes.stream().map(node -> node.self().address()).toList();
-    for (int i = 0; i < nodes.size(); i++) {
-      StandInClusterNode node = nodes.get(i);
-      String name = cluster.names().get(i);
-      RaftGroup member = member(name);
-      cluster.machine(name).run(() -> node.start(members, member::epoch));
-    }
+    StandInClusterNode.startOnAll(cluster, expulsions::add);
     untilAllRun(10);
   }
 

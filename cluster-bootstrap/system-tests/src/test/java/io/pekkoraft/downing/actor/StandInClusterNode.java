@@ -1,12 +1,18 @@
 package io.pekkoraft.downing.actor;
 
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -43,6 +49,7 @@ public final class StandInClusterNode implements ClusterMembership {
   private final Set<ClusterNode> left = new HashSet<>();
 
   private @Nullable ActorRef<Object> actor;
+  private boolean isPrepared;
 
   public StandInClusterNode(
       ActorSystem<?> system,
@@ -54,6 +61,29 @@ public final class StandInClusterNode implements ClusterMembership {
     this.onExpulsion = onExpulsion;
     self = new ClusterNode(system.address().toString(), uid);
     view.put(self, true);
+  }
+
+  /** Lets the group form, and then starts a node of one Cluster in each process. */
+  static List<StandInClusterNode> startOnAll(
+      ApplicationCluster cluster, Consumer<Expulsion> onExpulsion) {
+    cluster.elapse(Duration.ofSeconds(5));
+    List<StandInClusterNode> nodes = new ArrayList<>();
+    for (String name : cluster.names()) {
+      StandInClusterNode node =
+          new StandInClusterNode(
+              cluster.system(name), nodes.size() + 1, other -> true, onExpulsion);
+      nodes.forEach(node::join);
+      nodes.add(node);
+    }
+    List<String> members = nodes.stream().map(node -> node.self().address()).toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      StandInClusterNode node = nodes.get(i);
+      String name = cluster.names().get(i);
+      RaftGroup member =
+          cluster.on(name, system -> PekkoRaft.get(system).group("coordination").orElseThrow());
+      cluster.machine(name).run(() -> node.start(members, member::epoch));
+    }
+    return nodes;
   }
 
   /** To be called before {@link #start}. An earlier node at this address is removed. */
@@ -87,6 +117,20 @@ public final class StandInClusterNode implements ClusterMembership {
   @Override
   public boolean hasSingletons() {
     return left.contains(self);
+  }
+
+  void prepareForFullShutdown() {
+    isPrepared = true;
+  }
+
+  @Override
+  public boolean isPreparedForFullShutdown() {
+    return isPrepared;
+  }
+
+  @Override
+  public boolean hasStayingMember() {
+    return !isPrepared && view.keySet().stream().anyMatch(node -> has(node) && !node.equals(self));
   }
 
   public boolean has(ClusterNode member) {

@@ -1,0 +1,127 @@
+package io.pekkoraft.downing.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The end of node a's shutdown, with the real members, arbiters and agents on virtual time. */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class ResignationTest {
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(PekkoRaft::get)
+          .config(
+              """
+              include classpath("pekko-raft-application.conf")
+              pekko-raft.downing.mode = grant-only
+              """)
+          .start();
+  private final List<Expulsion> expulsions = new ArrayList<>();
+  private final CompletableFuture<Done> hasLeft = new CompletableFuture<>();
+  private StandInClusterNode leaver;
+
+  @BeforeEach
+  void start() {
+    leaver = StandInClusterNode.startOnAll(cluster, expulsions::add).get(0);
+    cluster.await(
+        "all nodes run",
+        Duration.ofSeconds(10),
+        () ->
+            cluster.names().stream()
+                .allMatch(name -> DowningStatus.of(cluster.system(name)).state() == State.RUNNING));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  /** Runs the last phases. The node's address vanishes with it, so no closed port shows its end. */
+  private void leave() {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(cluster.system("a"));
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterShutdown(),
+        "vanish",
+        () -> {
+          cluster.isolate("a");
+          hasLeft.complete(Done.done());
+          return hasLeft;
+        });
+    Optional<String> from = Optional.of(CoordinatedShutdown.PhaseClusterExitingDone());
+    var unused = cluster.on("a", system -> shutdown.run(CoordinatedShutdown.unknownReason(), from));
+  }
+
+  private void awaitEndWithin(int millis) {
+    cluster.await("the node has left", Duration.ofMillis(millis), hasLeft::isDone);
+  }
+
+  @Test
+  void an_idle_node_leaves_at_once() {
+    leave();
+    awaitEndWithin(450);
+  }
+
+  @Test
+  void an_idle_node_waits_through_an_election_until_its_resignation_is_recorded() {
+    cluster.names().forEach(cluster::isolate);
+    leave();
+    cluster.elapse(Duration.ofSeconds(1));
+    assertThat(hasLeft).isNotDone();
+    cluster.heal();
+
+    awaitEndWithin(3000);
+    assertThat(expulsions).containsOnly(new Expulsion(leaver.self(), Expulsion.Cause.LEFT));
+  }
+
+  @Test
+  void a_node_does_not_wait_for_a_leader_that_has_long_been_missing() {
+    cluster.isolate("a");
+    cluster.elapse(Duration.ofSeconds(5));
+    leave();
+    awaitEndWithin(700);
+  }
+
+  @Test
+  void a_node_does_not_wait_for_a_leader_if_no_other_node_stays() {
+    leaver.prepareForFullShutdown();
+    cluster.isolate("a");
+    leave();
+    awaitEndWithin(700);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void longer_phases_are_advised_for_a_singleton_unless_the_shutdown_was_prepared(
+      boolean isPrepared) {
+    DowningStatus status = DowningStatus.of(cluster.system("a"));
+    if (isPrepared) {
+      leaver.prepareForFullShutdown();
+    }
+    cluster.machine("a").run(leaver::leaveBusy);
+    leave();
+    awaitEndWithin(700);
+
+    assertThat(status.history())
+        .filteredOn(change -> change.toString().contains("raise the timeouts"))
+        .hasSize(isPrepared ? 0 : 1);
+  }
+}
