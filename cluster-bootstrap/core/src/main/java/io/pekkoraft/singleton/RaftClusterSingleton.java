@@ -1,7 +1,9 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.annotation.StableApi;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
@@ -52,10 +54,10 @@ public final class RaftClusterSingleton extends ClusterSingleton {
 
   /**
    * Starts a singleton with {@link RaftSingleton#init}. As in Pekko, the stop message is optional,
-   * and an instance without one is simply stopped.
+   * a later call may name another role, and the instance waits for {@code min-nr-of-members}.
    *
-   * @throws IllegalArgumentException in the other cases in which {@link RaftSingleton#init} throws
-   *     it, and if the settings name a data center other than this node's
+   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} lists names and this is
+   *     not one of them, or if the settings name a data center other than this node's
    */
   @Override
   public <M> ActorRef<M> init(SingletonActor<M> singleton) {
@@ -64,15 +66,25 @@ public final class RaftClusterSingleton extends ClusterSingleton {
             .orElseGet(() -> ClusterSingletonSettings.create(system));
     refuseDataCenter(singleton.name(), theirs);
     RaftSingletonActor<M> ours =
-        RaftSingletonActor.of(singleton.behavior(), singleton.name())
+        RaftSingletonActor.of(singleton.behavior(), shortened(singleton.name()))
             .withProps(singleton.props())
             .withSettings(settings(theirs));
     Optional<M> stopMessage = OptionConverters.toJava(singleton.stopMessage());
     return RaftSingleton.get(system)
         .start(
             stopMessage.isPresent() ? ours.withStopMessage(stopMessage.get()) : ours,
-            /* isPinned= */ true,
+            /* followsPekko= */ true,
             used -> UnusedSettings.ofSetup(system.settings().config(), singleton.name(), theirs));
+  }
+
+  /** Pekko does not limit a name's length, so a hash replaces the end of a long one. */
+  private static String shortened(String name) {
+    if (name.length() <= RaftSingletonActor.LONGEST_NAME) {
+      return name;
+    }
+    // The cut could split an escape such as %20.
+    String start = name.substring(0, RaftSingletonActor.LONGEST_NAME / 2).replace('%', '_');
+    return start + "-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
   }
 
   private RaftSingletonSettings settings(ClusterSingletonSettings theirs) {

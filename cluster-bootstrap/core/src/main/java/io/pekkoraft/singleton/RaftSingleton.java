@@ -8,9 +8,11 @@ import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,12 +44,15 @@ import org.slf4j.LoggerFactory;
 @StableApi
 public final class RaftSingleton implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
+
+  /** The application may keep the default dispatcher busy. Pekko's singletons avoid it too. */
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 
   private final ActorSystem<?> system;
   private final Session session;
   private final SingletonConfiguration configuration;
   private final Map<String, Started> started = new HashMap<>();
+  private final Set<String> namesWithHost = new HashSet<>();
 
   private record Started(
       RaftSingletonSettings settings, ActorRef<Object> proxy, SingletonCounters counters) {}
@@ -93,40 +98,43 @@ public final class RaftSingleton implements Extension {
     }
     return start(
         singleton,
-        /* isPinned= */ false,
+        /* followsPekko= */ false,
         used -> UnusedSettings.ofInit(system.settings().config(), singleton.name(), used));
   }
 
   /**
    * Starts the singleton unless this process has done so before.
    *
-   * @param isPinned true if the singleton is not rebalanced
+   * @param followsPekko true for code that was written for Pekko's singleton. Its instance is not
+   *     rebalanced and waits for {@link MinimumMembers}, and its calls may name different roles
    * @param unused lists the application's choices that have no effect with the given settings
    */
   synchronized <M> ActorRef<M> start(
       RaftSingletonActor<M> singleton,
-      boolean isPinned,
+      boolean followsPekko,
       Function<RaftSingletonSettings, List<String>> unused) {
     configuration.checkListed(singleton.name());
     RaftSingletonSettings settings = singleton.settings().orElse(configuration.settings());
-    Started before = started.get(singleton.name());
-    if (before == null) {
+    Started first = started.get(singleton.name());
+    if (first == null) {
       warnOfUnused(singleton.name(), unused.apply(settings));
-      Started now = start(singleton, settings, isPinned);
-      started.put(singleton.name(), now);
-      return now.proxy().narrow();
+      first = startProxy(singleton.name(), settings);
+      started.put(singleton.name(), first);
     }
-    if (!before.settings().role().equals(settings.role())) {
+    if (!followsPekko && !first.settings().role().equals(settings.role())) {
       throw new IllegalArgumentException(
           "singleton '"
               + singleton.name()
               + "' was started here with the role "
-              + before.settings().role().orElse("any")
+              + first.settings().role().orElse("any")
               + ", and cannot have the role "
               + settings.role().orElse("any")
               + " too: give all calls of init for one name the same settings");
     }
-    return before.proxy().narrow();
+    if (configuration.hosts(settings) && namesWithHost.add(singleton.name())) {
+      startHost(singleton, first.proxy(), first.counters(), followsPekko);
+    }
+    return first.proxy().narrow();
   }
 
   private static void warnOfUnused(String name, List<String> unused) {
@@ -139,30 +147,47 @@ public final class RaftSingleton implements Extension {
     }
   }
 
-  private <M> Started start(
-      RaftSingletonActor<M> singleton, RaftSingletonSettings settings, boolean isPinned) {
-    String name = singleton.name();
+  private Started startProxy(String name, RaftSingletonSettings settings) {
     String sessionName = Coordination.SINGLETON_PREFIX + name;
-    // As Pekko's own singletons: not on the dispatcher that the application may keep busy.
-    DispatcherSelector dispatcher = DispatcherSelector.fromConfig(INTERNAL_DISPATCHER);
     SingletonCounters counters =
         new SingletonCounters(name, system, TimeAndChance.of(system)::monotonicNanos);
     int bufferSize = settings.bufferSize();
     ActorRef<Object> proxy =
         SingletonProxy.start(system, name, bufferSize, counters, INTERNAL_DISPATCHER);
     session.watch(sessionName, location -> proxy.tell(new SingletonProxy.Located(location)));
-    if (configuration.hosts(settings)) {
-      ActorRef<SingletonHost.Command> host =
-          UserGuardian.spawn(
-              system,
-              SingletonHost.create(singleton, sessionName, session, proxy, counters),
-              "pekko-raft-singleton-host-" + name,
-              dispatcher);
-      session.offer(sessionName, new SingletonHost.Told(host, isPinned));
-      counters.isOffered();
-      ShutdownForwarding.register(system, name, host, counters);
-    }
     return new Started(settings, proxy, counters);
+  }
+
+  private <M> void startHost(
+      RaftSingletonActor<M> singleton,
+      ActorRef<Object> proxy,
+      SingletonCounters counters,
+      boolean followsPekko) {
+    String name = singleton.name();
+    String sessionName = Coordination.SINGLETON_PREFIX + name;
+    DispatcherSelector dispatcher = DispatcherSelector.fromConfig(INTERNAL_DISPATCHER);
+    ActorRef<SingletonHost.Command> host =
+        UserGuardian.spawn(
+            system,
+            SingletonHost.create(singleton, sessionName, session, proxy, counters),
+            "pekko-raft-singleton-host-" + name,
+            dispatcher);
+    Runnable offer =
+        () -> {
+          session.offer(sessionName, new SingletonHost.Told(host, /* isPinned= */ followsPekko));
+          counters.isOffered();
+        };
+    if (followsPekko && MinimumMembers.isSet(system)) {
+      LOG.info(
+          "This node can host the singleton '{}' once its Cluster has reached min-nr-of-members.",
+          name);
+      ActorRef<?> unused =
+          system.systemActorOf(
+              MinimumMembers.await(offer), "pekko-raft-singleton-wait-" + name, dispatcher);
+    } else {
+      offer.run();
+    }
+    ShutdownForwarding.register(system, name, host, counters);
   }
 
   /**

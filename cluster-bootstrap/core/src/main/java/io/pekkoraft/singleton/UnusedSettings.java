@@ -43,6 +43,7 @@ final class UnusedSettings {
     Map<String, String> unused = configured(config, name);
     unused.remove(ROLE);
     unused.remove(PEKKO_BUFFER);
+    unused.keySet().removeIf(key -> key.endsWith(".min-nr-of-members"));
     if (config.getInt(OWN_BUFFER) != given.bufferSize()) {
       addChosen(config, OWN_BUFFER, unused);
     }

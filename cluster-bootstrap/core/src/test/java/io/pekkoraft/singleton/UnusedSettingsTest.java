@@ -29,8 +29,6 @@ class UnusedSettingsTest {
         "pekko.cluster.singleton.hand-over-retry-interval = 3s",
         "pekko.cluster.singleton-proxy.singleton-identification-interval = 3s",
         "pekko.cluster.down-removal-margin = 30s",
-        "pekko.cluster.min-nr-of-members = 3",
-        "pekko.cluster.role.backend.min-nr-of-members = 2",
         "pekko.cluster.multi-data-center.self-data-center = east",
         "pekko.actor.deployment.\"/singletonManagerjobs/jobs\".mailbox = mine",
         "pekko.actor.deployment.\"/singletonManager*/*\".dispatcher = mine",
@@ -41,6 +39,16 @@ class UnusedSettingsTest {
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).containsExactly(line);
     assertThat(UnusedSettings.ofSetup(config, "jobs", pekkos(config))).containsExactly(line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"min-nr-of-members = 3", "role.backend.min-nr-of-members = 2"})
+  void setup_does_not_name_the_minimum_size_of_a_cluster(String line) {
+    Config config = load("pekko.cluster." + line);
+
+    assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS))
+        .containsExactly("pekko.cluster." + line);
+    assertThat(UnusedSettings.ofSetup(config, "jobs", pekkos(config))).isEmpty();
   }
 
   @Test

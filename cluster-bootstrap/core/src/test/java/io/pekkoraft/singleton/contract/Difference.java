@@ -7,13 +7,13 @@ enum Difference {
   BEFORE_SHARDS("The host shuts down"),
   SILENT_HOST("The host is silent for a few seconds"),
   PLACEMENT("A host is chosen"),
-  JOIN("A node joins"),
   DATA_CENTERS("The Cluster has several data centers"),
   LEASE("The settings name a lease"),
   REMOVAL("A node is removed from the Cluster"),
+  PATH("The instance's path"),
+  JOIN("A node joins"),
   SECOND_ROLE("A second `init` names another role"),
-  LONG_NAME("A name has over 200 characters"),
-  PATH("The instance's path");
+  LONG_NAME("A name has over 200 characters");
 
   private final String situation;
 

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -23,6 +24,8 @@ import org.apache.pekko.cluster.MemberStatus;
 final class FormCluster {
   /** This is long enough that a busy machine causes no failover. */
   static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+  static final Duration LEASE_IS_OVER = ELECTION_TIMEOUT.plusMillis(500);
 
   /** All traffic uses Artery, which a test can cut. */
   private static final String SETTINGS =
@@ -54,7 +57,7 @@ final class FormCluster {
       }
       slow-journal.class = io.pekkoraft.singleton.contract.SlowJournal
       two-places { mailbox-type = org.apache.pekko.dispatch.NonBlockingBoundedMailbox, mailbox-capacity = 2 }
-      refused-lease.lease-class = io.pekkoraft.singleton.contract.RefusedLease
+      scripted-lease.lease-class = io.pekkoraft.singleton.contract.ScriptedLease
       """;
 
   private final Form form;
@@ -109,6 +112,12 @@ final class FormCluster {
     Cluster cluster = Cluster.get(system);
     cluster.join(oldest().address());
     await("a node is up", () -> cluster.selfMember().status().equals(MemberStatus.up()));
+  }
+
+  /** Starts a Cluster of these nodes, oldest first. */
+  void startAndJoin(int... nodes) {
+    IntStream.of(nodes).forEach(node -> start(node, ""));
+    running().forEach(this::join);
   }
 
   /** Starts the voters that do not run, and waits until all nodes see each other. */
@@ -195,6 +204,17 @@ final class FormCluster {
         Waiting.await(form + ": " + what).atMost(SideBySide.PATIENCE),
         condition,
         () -> subjects + " " + running().stream().map(node -> Cluster.get(node).state()).toList());
+  }
+
+  /** Returns only after the actor has handled its earlier messages. */
+  static boolean isAlive(ActorSystem<?> system, ActorRef<String> actor) {
+    return system
+        .classicSystem()
+        .actorSelection(actor.path())
+        .resolveOne(SideBySide.PATIENCE)
+        .handle((found, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
   }
 
   void close() {

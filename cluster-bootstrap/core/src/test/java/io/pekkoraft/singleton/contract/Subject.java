@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,6 +44,10 @@ final class Subject {
   Subject(Form form, String name) {
     this.form = form;
     description = behavior -> SingletonActor.of(behavior, name).withStopMessage("stop");
+  }
+
+  static String[] numbers(int count) {
+    return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
   }
 
   void describe(Function<Behavior<String>, SingletonActor<String>> newDescription) {
@@ -80,6 +85,10 @@ final class Subject {
 
   int instances() {
     return Collections.frequency(history, "start");
+  }
+
+  int running() {
+    return instances() - Collections.frequency(history, "end");
   }
 
   int pings() {

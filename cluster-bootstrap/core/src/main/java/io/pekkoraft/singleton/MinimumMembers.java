@@ -1,0 +1,50 @@
+package io.pekkoraft.singleton;
+
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.ClusterSettings;
+
+/**
+ * Applies Pekko's {@code min-nr-of-members} to the singletons of {@link RaftClusterSingleton}.
+ * Without that setting a host does not wait for the Cluster, because it may never join one.
+ */
+final class MinimumMembers {
+  private MinimumMembers() {}
+
+  static boolean isSet(ActorSystem<?> system) {
+    if (!system.classicSystem().settings().HasCluster()) {
+      return false;
+    }
+    ClusterSettings settings = Cluster.get(system).settings();
+    return settings.MinNrOfMembers() > 1 || settings.MinNrOfMembersOfRole().nonEmpty();
+  }
+
+  /**
+   * Runs the action once this node is {@code Up} or {@code WeaklyUp}, which both need the minimum.
+   * In a Cluster without a downing provider, new nodes stay {@code WeaklyUp} after a crash.
+   */
+  static Behavior<ClusterEvent.MemberEvent> await(Runnable action) {
+    return Behaviors.setup(
+        context -> {
+          Cluster cluster = Cluster.get(context.getSystem());
+          cluster.subscribe(
+              Adapter.toClassic(context.getSelf()),
+              ClusterEvent.initialStateAsEvents(),
+              ClusterEvent.MemberUp.class,
+              ClusterEvent.MemberWeaklyUp.class);
+          return Behaviors.receiveMessage(
+              event -> {
+                if (!event.member().uniqueAddress().equals(cluster.selfUniqueAddress())) {
+                  return Behaviors.same();
+                }
+                action.run();
+                // The actor stays, because events on their way would be logged as dead letters.
+                return Behaviors.ignore();
+              });
+        });
+  }
+}
