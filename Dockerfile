@@ -1,4 +1,4 @@
-# The runnable node. docs/operations/kubernetes.md starts three of them.
+# The server. docs/operations/kubernetes.md starts three of them.
 #   docker build -t pekko-raft .
 # Other base images: --build-arg BUILD=..., with a JDK and Maven, and --build-arg RUNTIME=..., with a JRE and bash.
 # There is no HEALTHCHECK: whoever runs it asks /alive and /ready, at the port that it has chosen.

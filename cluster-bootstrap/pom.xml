@@ -68,7 +68,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary.version}</artifactId>
-      <!-- For the runnable node; an application that embeds groups needs no HTTP server. -->
+      <!-- For the server; an application that embeds groups needs no HTTP server. -->
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -121,7 +121,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- For the runnable node. -->
+      <!-- For the server. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <optional>true</optional>
@@ -136,7 +136,7 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-      <!-- For the runnable node; an application has a logger of its own. -->
+      <!-- For the server; an application has a logger of its own. -->
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -206,7 +206,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The runnable node is the jars of target/lib. -->
+        <!-- The server is the jars of target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>

@@ -13,7 +13,7 @@
 
   <artifactId>pekko-raft-server-app</artifactId>
   <name>pekko-raft-server-app</name>
-  <description>The runnable node, its status page, and the command raft</description>
+  <description>The server, its status page, and the command raft</description>
 
   <properties>
     <java.module.name>io.pekkoraft.server</java.module.name>

@@ -1,4 +1,4 @@
-# Three runnable nodes of pekko-raft. docs/operations/kubernetes.md says how to use and to change this.
+# Three servers of pekko-raft. docs/operations/kubernetes.md says how to use and to change this.
 apiVersion: v1
 kind: Service
 metadata: { name: raft, labels: { app: raft } }

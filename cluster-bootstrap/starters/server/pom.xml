@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-server</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-server</name>
-  <description>All dependencies of the runnable node, io.pekkoraft.bootstrap.Main, and of its tools</description>
+  <description>All dependencies of the server, io.pekkoraft.bootstrap.Main, and of its tools</description>
 
   <properties>
     <empty.jar.phase>package</empty.jar.phase>
