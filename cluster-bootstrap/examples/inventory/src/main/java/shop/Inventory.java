@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One piece of each item, for the first customer who reserves it: {@code reserve lamp ann}. */
+/** Gives each item to the first customer who reserves it, as in {@code reserve lamp ann}. */
 class Inventory implements StateMachine {
   private final Map<String, String> holders = new TreeMap<>();
 

@@ -37,7 +37,7 @@ class InventoryTest {
   private static final List<byte[]> COMMANDS =
       List.of("reserve lamp ann".getBytes(UTF_8), "reserve desk bob".getBytes(UTF_8));
 
-  /** The mistake: what is answered depends on when it is asked. */
+  /** A deliberately non-deterministic state machine: its reply depends on the clock. */
   static final class Hourly extends Inventory {
     @Override
     public byte[] apply(long index, byte[] command) {
@@ -47,13 +47,13 @@ class InventoryTest {
   }
 
   @Test
-  void the_inventory_does_the_same_wherever_it_runs() {
+  void the_inventory_is_deterministic() {
     Determinism.check(Inventory::new, COMMANDS);
     Determinism.checkInOtherProcess(Inventory.class, COMMANDS);
   }
 
   @Test
-  void a_planted_clock_is_found() {
+  void a_state_machine_that_reads_the_clock_is_detected() {
     assertThatThrownBy(() -> Determinism.check(Hourly::new, COMMANDS))
         .isInstanceOf(DeterminismViolation.class)
         .hasMessageContaining("command 1 of 2, \"reserve lamp ann\"");

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Counts the commands; the same on every member. */
+/** A state machine that counts its commands. */
 final class Counter implements StateMachine {
   private long count;
 

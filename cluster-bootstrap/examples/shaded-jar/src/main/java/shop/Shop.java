@@ -8,14 +8,14 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Counts one visitor, says how many there were, and stays until it is told to stop. */
+/** Counts one visitor, prints the total, and keeps running until the process is stopped. */
 public class Shop {
   public static void main(String[] arguments) throws InterruptedException {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
     RaftGroup visitors = PekkoRaft.get(system).start("visitors", new Counter());
     Outcome outcome = count(visitors);
     while (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.NotLeader) {
-      Thread.sleep(100); // certainly not counted: ask again
+      Thread.sleep(100); // The command was not applied, so a retry is safe.
       outcome = count(visitors);
     }
     System.out.println(

@@ -22,8 +22,7 @@ import scala.concurrent.duration.Duration;
  * actor may act. Pekko checks timers and watches after it has taken a message from here, so a pause
  * looks like a slow thread to the actor.
  *
- * <p>The class claims to be each of Pekko's kinds of queue. Its creator has to check the actor's
- * requirement against the wrapped queue.
+ * <p>The class implements the marker interfaces of all of Pekko's queue types, so its creator has to check the actor's mailbox requirement against the wrapped queue.
  */
 public abstract class PausableQueue
     implements MessageQueue,
@@ -51,10 +50,7 @@ public abstract class PausableQueue
     actor.tell(Wake.WAKE, ActorRef.noSender());
   }
 
-  /**
-   * Returns whether the actor may take a message now. A refusal has to lead to a later call of
-   * {@link #wake}. Any thread may ask.
-   */
+  /** Returns whether the actor may take a message now. After returning false, the subclass has to arrange a later call of {@link #wake}. Called on any thread. */
   protected abstract boolean admits();
 
   /** Called on the sender's thread, before the message is added. */
@@ -86,7 +82,7 @@ public abstract class PausableQueue
     return null;
   }
 
-  /** Called for a message that may not have come from {@link #dequeue} of this class. */
+  /** Updates the receive timeout's state for a message that may have bypassed {@link #dequeue}. */
   protected final void onBypass(Envelope envelope) {
     var unused = timeouts.passes(envelope);
   }

@@ -8,17 +8,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a pause has to end because its waiting messages could fill the heap.
  *
- * <p>The size of a message is unknown, so the budget is half of the heap that was free in the
- * pause. Only the figure after a garbage collection can exceed it. Garbage therefore ends no pause,
- * and neither does a heap that was well filled before.
+ * <p>The size of a message is unknown, so the budget is half of the most free heap seen during the pause. Heap usage is compared with the budget only after a garbage collection. A pause is therefore not ended by garbage, or by a heap that was already nearly full.
  *
  * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
  */
 public final class PauseBudget {
-  /** A simulation counts messages instead, because a seed has to repeat its run. */
+  /** The limit in a simulation, which counts messages instead of bytes to stay deterministic. */
   private static final int SIMULATED_MESSAGES = 100_000;
 
-  /** The figures of a heap. */
+  /** Heap statistics. */
   interface Heap {
     long maxBytes();
 
@@ -83,7 +81,7 @@ public final class PauseBudget {
     return isSpent;
   }
 
-  /** Called when the actors work again. */
+  /** Called when the pause ends. */
   public void reset() {
     isPaused = false;
     isSpent = false;

@@ -12,10 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes a queued receive timeout that a message ahead of it has reset or cancelled.
  *
- * <p>Pekko stops the timeout's clock when it takes a message, so in a pause the timeout fires
- * although messages wait. A typed actor that has cancelled it by then would receive {@code null},
- * and fail outside its supervision. A timeout that was reset can be skipped, because Pekko
- * schedules a new one after the message that reset it.
+ * <p>Pekko cancels the timer only when it dequeues a message, so during a pause the timeout fires although messages are waiting. A typed actor that cancels the timeout in one of those messages would then receive {@code null}, and fail outside its supervision. A timeout that was reset can be skipped, because Pekko schedules a new one after the message that reset it.
  */
 final class ReceiveTimeouts {
   private final ActorRef owner;
@@ -23,7 +20,7 @@ final class ReceiveTimeouts {
   /** The latest timeout, until a message resets it. */
   private volatile @Nullable Envelope due;
 
-  /** False for an actor that gets this message only because the application sends it. */
+  /** Whether the actor was seen to set a timeout. An application can also send the message itself. */
   private boolean isInUse;
 
   ReceiveTimeouts(ActorRef owner) {
@@ -37,7 +34,7 @@ final class ReceiveTimeouts {
     }
   }
 
-  /** Called on the actor's thread for each message that leaves the queue. */
+  /** Returns false for a stale timeout. Called on the actor's thread for each dequeued message. */
   @SuppressWarnings("ReferenceEquality") // The envelopes of all timeouts are equal.
   boolean passes(Envelope next) {
     if (isTimeout(next)) {

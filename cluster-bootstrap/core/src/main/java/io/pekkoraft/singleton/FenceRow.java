@@ -91,7 +91,7 @@ final class FenceRow {
   /**
    * Stores the token, unless the row has a greater one.
    *
-   * @param onRefusal is told whenever the row turns out not to have this token, now or later
+   * @param onRefusal called whenever this or a later check finds that the row lacks the token
    */
   static FenceRow claim(
       DataSource source, String name, long token, Consumer<SQLException> onRefusal)
@@ -155,7 +155,7 @@ final class FenceRow {
 
   private void write(Connection connection, String sql) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      // H2 has a lock timeout, and would keep this one for the whole session.
+      // H2 has its own lock timeout, and would apply a query timeout to the whole session.
       if (dialect == Dialect.POSTGRESQL) {
         statement.setQueryTimeout(CLAIM_TIMEOUT_SECONDS);
       }
@@ -169,8 +169,7 @@ final class FenceRow {
   }
 
   /**
-   * Throws unless the row has this token. If the transaction has written, the row cannot change
-   * until it ends. In PostgreSQL that lock is itself a write, so readers do without it.
+   * Throws unless the row has this token. If the transaction has written, the row is locked until the transaction ends. Readers skip the lock, because in PostgreSQL locking a row is a write.
    *
    * @param hasUpdated whether the application has run an update, which saves asking the database
    */

@@ -19,8 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.japi.function.Function2;
 
 /**
- * One start of an actor that needs a fencing token. Why an instance that Pekko has replaced never
- * has a greater token than its successor:
+ * Obtains a fencing token each time an actor starts. An instance that Pekko has replaced never has a greater token than its successor, for these reasons:
  *
  * <ul>
  *   <li>An instance asks once it has started, and gets a token above all that existed by then.
@@ -29,17 +28,15 @@ import org.apache.pekko.japi.function.Function2;
  *       expelled node may run no handler. So the successor asks after the token was drawn.
  * </ul>
  *
- * <p>Without node leases, or with a clock that is behind after a restore, the database can still
- * refuse the rightful instance. That one then fails, and its next start draws a greater token. It
- * never changes its token while it runs, because what it has read may be out of date.
+ * <p>Without node leases, or with a clock that is behind after a restore, the database can still refuse the current instance. The instance then fails, and gets a greater token at its next start. A running instance never changes its token, because the data that it has read may be stale.
  */
 final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /** Creates the application's behavior from a token, and from a receiver of refusals. */
+  /** Creates the application's behavior from a token and a callback for a refused token. */
   interface Factory<T> extends Function2<FencingToken, Consumer<SQLException>, Behavior<T>> {}
 
-  /** It names its instance, because the mailbox outlives a restart. */
+  /** An internal message. It identifies its instance, because the mailbox outlives a restart. */
   private interface Notice extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     FencedActor<?> instance();
   }
@@ -97,11 +94,11 @@ final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
   private Behavior<Object> onDrawn(Drawn drawn) throws Exception {
     if (!(drawn.answer() instanceof Acquired.Granted granted)) {
       context.getLog().warn("{} still waits for a fencing token: {}", self.path(), drawn.answer());
-      var unused = context.scheduleOnce(PAUSE, self, new Ask(this));
+      var unused = context.scheduleOnce(RETRY_DELAY, self, new Ask(this));
       return Behaviors.same();
     }
     if (!Downing.mayRun(context.getSystem())) { // not every actor has a gated mailbox
-      var unused = context.scheduleOnce(PAUSE, self, drawn);
+      var unused = context.scheduleOnce(RETRY_DELAY, self, drawn);
       return Behaviors.same();
     }
     FencingToken token = new FencingToken(granted.token());

@@ -25,7 +25,7 @@ final class FencedDataSource implements DataSource {
     this.onRefusal = onRefusal;
   }
 
-  /** Records the token unless that is done. Several threads may do so, since a token may repeat. */
+  /** Records the token at the first call. Concurrent calls are safe, as recording is idempotent. */
   FenceRow claim() throws SQLException {
     FenceRow claimed = row;
     if (claimed == null) {

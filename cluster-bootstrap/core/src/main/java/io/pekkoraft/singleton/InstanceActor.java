@@ -74,14 +74,14 @@ final class InstanceActor {
     return queue;
   }
 
-  /** The default is the signal that a persistent behavior defers until its stash is empty. */
+  /** Returns the stop message, or else a signal that persistent behaviors defer while they have stashed messages. */
   static Object stopMessage(RaftSingletonActor<?> singleton) {
     return singleton.stopMessage().isPresent()
         ? singleton.stopMessage().get()
         : PoisonPill$.MODULE$;
   }
 
-  /** A setup would bypass the mailbox, so the queue's first message runs it. */
+  /** Defers the behavior's setup to the first message, so that the setup also waits for the lease. */
   private static <M> Behavior<M> awaitingStart(RaftSingletonActor<M> singleton, long token) {
     Behavior<M> behavior =
         singleton.stopMessage().isPresent()
@@ -92,8 +92,8 @@ final class InstanceActor {
   }
 
   /** As for any actor, a deployment's dispatcher and mailbox override those of the code. */
-  private static Props deployed(Props ofCode, ActorCell parent, ActorPath path) {
-    Props props = ofCode;
+  private static Props deployed(Props fromCode, ActorCell parent, ActorPath path) {
+    Props props = fromCode;
     Option<Deploy> deployment = parent.provider().deployer().lookup(path);
     if (deployment.isDefined() && !deployment.get().dispatcher().isEmpty()) {
       props = props.withDispatcher(deployment.get().dispatcher());

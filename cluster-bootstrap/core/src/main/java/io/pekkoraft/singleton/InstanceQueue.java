@@ -17,10 +17,8 @@ import org.apache.pekko.dispatch.UnboundedMailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mailbox of a singleton's instance. It hands out messages only while the lease is valid, and
- * the first one starts the behavior. When the instance has stopped, the waiting messages that came
- * through a proxy go back to this process's proxy. All others were meant for this instance alone.
- */
+* The mailbox of a singleton's instance. It hands out messages only while the lease is valid, and the first message starts the behavior. When the instance has stopped, the waiting messages that came through a proxy go back to this process's proxy. The others become dead letters.
+*/
 final class InstanceQueue extends PausableQueue {
   private enum Start {
     START
@@ -55,10 +53,10 @@ final class InstanceQueue extends PausableQueue {
   private volatile boolean isCleanedUp;
   private volatile @Nullable Envelope stop;
 
-  /** True while {@link #stop} waits beside the wrapped queue. */
-  private volatile boolean isStopAside;
+  /** True while the stop message is held in {@link #stop} instead of the wrapped queue. */
+  private volatile boolean isStopHeld;
 
-  /** The number of messages ahead of a stop message that waits aside; negative until counted. */
+  /** The number of messages to deliver before a held stop message; negative until counted. */
   private int aheadOfStop = -1;
 
   InstanceQueue(
@@ -97,7 +95,7 @@ final class InstanceQueue extends PausableQueue {
     return true;
   }
 
-  /** Stops the instance after its handler. It does not wait for a sender that is blocked. */
+  /** Stops the instance after its current message, without waiting for a blocked sender. */
   void abort() {
     isAborted = true;
     refuseOffers();
@@ -109,7 +107,7 @@ final class InstanceQueue extends PausableQueue {
     refuseOffers();
   }
 
-  /** The proxy has to know before a message comes back, or it would send that here again. */
+  /** Notifies the proxy first, so that the proxy does not send returned messages here again. */
   private void refuseOffers() {
     if (!isClosed) {
       proxy.tell(new SingletonProxy.Ended(token), ActorRef.noSender());
@@ -121,9 +119,9 @@ final class InstanceQueue extends PausableQueue {
   void sendStop(Object message) {
     Envelope envelope = Envelope.apply(message, ActorRef.noSender(), system);
     stop = envelope;
-    // A bounded queue could drop it, and the application's comparator does not expect a signal.
+    // A bounded queue could drop the message, and a priority comparator does not expect a signal.
     if (messages instanceof BoundedMessageQueueSemantics || message instanceof Signal) {
-      isStopAside = true;
+      isStopHeld = true;
     } else {
       enqueue(owner, envelope);
     }
@@ -142,26 +140,26 @@ final class InstanceQueue extends PausableQueue {
     }
     if (isWakeScheduled.compareAndSet(false, true)) {
       tenure.tell(Tenure.Command.LOOK, ActorRef.noSender());
-      // The tenure may not be able to wake the instance, because a full mailbox can block it.
+      // The tenure can be blocked on a full mailbox, so a timer wakes the instance too.
       var unused =
           system
               .scheduler()
               .scheduleOnce(
                   Tenure.LOOK_AGAIN_AFTER,
-                  this::lookAgain,
+                  this::recheckLease,
                   system.dispatchers().internalDispatcher());
     }
     return false;
   }
 
-  private void lookAgain() {
+  private void recheckLease() {
     isWakeScheduled.set(false);
     wake(owner);
   }
 
   @Override
   public boolean hasMessages() {
-    return (!isStarted || isStopAside) ? admits() : super.hasMessages();
+    return (!isStarted || isStopHeld) ? admits() : super.hasMessages();
   }
 
   @Override
@@ -171,7 +169,7 @@ final class InstanceQueue extends PausableQueue {
       isStarted = admits();
       return isStarted ? Envelope.apply(Start.START, ActorRef.noSender(), system) : null;
     }
-    Envelope next = isStopAside ? dequeueUpToStop() : super.dequeue();
+    Envelope next = isStopHeld ? dequeueUpToStop() : super.dequeue();
     if (next == null) {
       return null;
     }
@@ -189,8 +187,8 @@ final class InstanceQueue extends PausableQueue {
       aheadOfStop = messages.numberOfMessages();
     }
     if (aheadOfStop == 0 || !messages.hasMessages()) {
-      isStopAside = !admits();
-      return isStopAside ? null : stop;
+      isStopHeld = !admits();
+      return isStopHeld ? null : stop;
     }
     Envelope next = super.dequeue();
     if (next != null) {

@@ -198,7 +198,7 @@ public final class RaftSingleton implements Extension {
     return Optional.ofNullable(started.get(name)).map(one -> one.counters().status());
   }
 
-  /** How Pekko finds the extension. */
+  /** The id under which Pekko registers the extension. */
   static final class Id extends ExtensionId<RaftSingleton> {
     static final Id INSTANCE = new Id();
 

@@ -18,25 +18,20 @@ import org.jspecify.annotations.Nullable;
  * instance.
  */
 final class ShutdownForwarding {
-  /** In steps. There may be no next instance, for example when all processes end. */
-  private static final int LONGEST_WAIT = 4;
+  /** Limits the wait, because there may be no next instance, for example when all processes end. */
+  private static final int MAX_WAIT_STEPS = 4;
 
   /**
-   * The delay is in the first of these phases at whose start the instance has stopped. One precedes
-   * the node's exit from a Pekko Cluster, and the other follows the wait for a slow instance.
+   * The phases that can be delayed. A phase waits only if the instance has stopped before it begins. The first precedes the node's exit from a Pekko Cluster, and the second follows the wait for a slow instance.
    *
-   * <p>The second phase waits again if messages are left. During a move from Pekko's singleton, the
-   * next host offers itself only when this node exits.
+   * <p>The second phase waits again if messages are left, because during a migration from Pekko's singleton the next host becomes available only when this node exits.
    */
   private static final List<String> PHASES =
       List.of(
           CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
           CoordinatedShutdown.PhaseClusterExitingDone());
 
-  /**
-   * An instance that still runs in these phases has had its time. The actor system would stop it
-   * next, but would close the connections before a successor could get its messages.
-   */
+  /** The phases in which an instance that still runs is stopped by force. The actor system would stop it too, but would close the connections before its messages could reach a successor. */
   private static final List<String> LAST_PHASES =
       List.of(
           CoordinatedShutdown.PhaseClusterShutdown(),
@@ -83,7 +78,7 @@ final class ShutdownForwarding {
       return DONE;
     }
     hasWaited = true;
-    return awaitEmptyProxy(step(timeout), LONGEST_WAIT);
+    return awaitEmptyProxy(step(timeout), MAX_WAIT_STEPS);
   }
 
   private CompletionStage<Done> stopOverdue(Duration timeout) {
@@ -104,13 +99,13 @@ final class ShutdownForwarding {
   private CompletionStage<Done> awaitStop(Duration step) {
     return counters.isHosting()
         ? Patterns.after(Tenure.LOOK_AGAIN_AFTER, system, () -> awaitStop(step))
-        : awaitEmptyProxy(step, LONGEST_WAIT);
+        : awaitEmptyProxy(step, MAX_WAIT_STEPS);
   }
 
-  /** An election timeout, or less if all steps would not end well within the phase's timeout. */
+  /** Returns the polling interval: an election timeout, or less so that all steps fit in the phase. */
   private Duration step(Duration timeout) {
     Duration election = system.settings().config().getDuration("pekko-raft.election-timeout");
-    return Duration.ofNanos(Math.min(election.toNanos(), timeout.toNanos() / (LONGEST_WAIT + 1)));
+    return Duration.ofNanos(Math.min(election.toNanos(), timeout.toNanos() / (MAX_WAIT_STEPS + 1)));
   }
 
   private CompletionStage<Done> awaitEmptyProxy(Duration step, int waitsLeft) {

@@ -7,10 +7,10 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The section {@code pekko-raft.singleton}, checked.
+ * The validated settings of {@code pekko-raft.singleton}.
  *
- * @param names the only names there may be; empty for any
- * @param roles this process's own
+ * @param names the allowed singleton names; empty allows any name
+ * @param roles the roles of this process
  */
 record SingletonConfiguration(
     int bufferSize, Set<String> names, Set<String> roles, boolean requireStopMessage) {
@@ -40,7 +40,7 @@ record SingletonConfiguration(
         section.getBoolean("require-stop-message"));
   }
 
-  /** As a member of a Cluster would have them, though this process need not be one. */
+  /** Returns the configured roles, including Cluster roles even if this process uses no Cluster. */
   private static Set<String> roles(Config all, Config section) {
     Set<String> roles = new LinkedHashSet<>(section.getStringList("roles"));
     if (all.hasPath(CLUSTER_ROLES)) {
@@ -57,7 +57,7 @@ record SingletonConfiguration(
   }
 
   /**
-   * @throws IllegalArgumentException if the list of names is closed, and this one is not on it
+   * @throws IllegalArgumentException if names are configured, and this name is not among them
    */
   void checkListed(String name) {
     if (!names.isEmpty() && !names.contains(name)) {

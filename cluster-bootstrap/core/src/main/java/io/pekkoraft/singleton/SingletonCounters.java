@@ -91,7 +91,7 @@ final class SingletonCounters {
     return buffered.get() == 0;
   }
 
-  /** Also published as {@link Dropped}, which Pekko logs as it is told to log dead letters. */
+  /** Counts a dropped message and publishes {@link Dropped}, which Pekko logs like a dead letter. */
   void dropped(Object message, ActorRef<?> recipient) {
     long sum = dropped.incrementAndGet();
     Adapter.toClassic(system)

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
-  /** What happens to the name, as the session says, and to the tenure. */
+  /** An event from the session or from a tenure. */
   interface Command {}
 
   /** The coordinated shutdown has reached its last phases. */
@@ -54,7 +54,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private boolean running;
   private boolean handingOver;
 
-  /** Assigned while the instance of an older token, lost, has not stopped yet. */
+  /** A token that was assigned while the instance of an older, lost token is still stopping. */
   private long nextToken = NONE;
 
   private SingletonHost(
@@ -105,7 +105,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .build();
   }
 
-  /** The actor system ends, and the instance has stopped before this actor could. */
+  /** Releases the tokens when the actor system ends. Children stop first, so no instance is left. */
   private Behavior<Command> onEnd() {
     session.released(sessionName, token);
     session.released(sessionName, nextToken);
@@ -139,7 +139,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     queue = null;
     running = true;
     handingOver = false;
-    // Before the instance runs: it may ask, and so may an actor that hears from it.
+    // Set the status first: the instance, or an actor that it contacts, may read it at once.
     local.counters().hosts(OptionalLong.of(assigned));
     ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
     ActorRef<Object> started =
@@ -156,7 +156,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                     }),
                 Long.toString(assigned));
     tenure = started;
-    // Also if the tenure itself fails, which takes the instance with it.
+    // The host also gets Over if the tenure fails, which stops the instance too.
     getContext().watchWith(started, new Tenure.Over(assigned));
   }
 
@@ -183,7 +183,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     } else if (lost == token) {
       handingOver = false;
       tell(lost, Tenure.Command.LOST);
-      // The tenure may be waiting for room in the mailbox, which a lost instance never makes.
+      // The tenure may be blocked on a full mailbox, which a lost instance never drains.
       InstanceQueue current = queue;
       if (current != null) {
         current.abort();
@@ -215,7 +215,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     return this;
   }
 
-  /** The session's callbacks, as messages. */
+  /** Turns the session's callbacks into messages to the host. */
   record Told(ActorRef<Command> host, boolean isPinned) implements PinnableOffer {
     @Override
     public void assigned(long token) {

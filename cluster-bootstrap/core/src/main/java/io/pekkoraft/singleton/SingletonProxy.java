@@ -21,19 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards each message for a singleton, unchanged and once, to the acting instance, and buffers
- * messages while none is known. It follows the session, which never goes back to an older tenure.
- * Tokens cannot tell that here, because they may begin lower in a group that was formed again.
+ * Forwards each message for a singleton, unchanged and once, to the active instance, and buffers messages while no instance is known. The proxy relies on the session to report locations in order. It cannot order them by token, because tokens may start lower in a group that was formed again.
  *
  * <p>The backlog of an aborted instance can exceed Artery's send queue, so it is sent in batches.
- * Each batch waits for the answer to an {@link Identify}, which a host of any version gives.
+ * Each batch waits for the reply to an {@link Identify}, which hosts of all versions answer.
  *
  * <p>This is a classic actor, because it keeps each message's sender, and costs less per message.
  */
 final class SingletonProxy extends UntypedAbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(SingletonProxy.class);
 
-  /** All singletons of a process share a send queue, which has 3,072 places by default. */
+  /** All singletons of a process share a send queue, which holds 3,072 messages by default. */
   private static final int BATCH = 200;
 
   private static final Duration IDENTIFY_INTERVAL = Duration.ofMillis(500);
@@ -47,7 +45,7 @@ final class SingletonProxy extends UntypedAbstractActor {
   /** Sent when a tenure of this process accepts no more messages. */
   record Ended(long token) {}
 
-  /** Passed on to the tenure behind the messages that this proxy has received before. */
+  /** Starts a handover. It passes through the proxy so that it does not overtake earlier messages. */
   record HandOver(ActorRef tenure) implements NoSerializationVerificationNeeded {}
 
   /** A message from the mailbox of an aborted instance. */
@@ -60,7 +58,7 @@ final class SingletonProxy extends UntypedAbstractActor {
   private final int bufferSize;
   private final Queue<Waiting> buffer = new ArrayDeque<>();
 
-  /** These are older than the buffer's messages. They had room in a mailbox, so none is dropped. */
+  /** Messages returned by an aborted instance. They precede the buffer's, and are never dropped. */
   private final Queue<Waiting> backlog = new ArrayDeque<>();
 
   private long batchNumber;
@@ -122,7 +120,7 @@ final class SingletonProxy extends UntypedAbstractActor {
     if (tenure == null || backlog.isEmpty()) {
       deliver(message, sender);
     } else {
-      // The oldest message leaves instead, so the order holds and the backlog cannot grow.
+      // Deliver the oldest message instead, which keeps the order and the backlog's size.
       backlog.add(new Waiting(message, sender));
       Waiting oldest = backlog.remove();
       deliver(oldest.message(), oldest.sender());

@@ -19,31 +19,30 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * One tenure of a singleton in this process, from its assignment with one token until the instance
- * has stopped. The proxies of other processes send to this actor. Its path names the token, so a
- * message for an older tenure never reaches another instance by itself. Messages wait only in the
- * {@link InstanceQueue}. Once that is closed, they go to this process's proxy.
+ * The parent of one singleton instance. A tenure lasts from the assignment of a token to this process until the instance has stopped.
+ *
+ * <p>The proxies of other processes send to this actor. Its path contains the token, so a late message cannot reach a later instance by accident. The tenure passes messages to the {@link InstanceQueue}, or to this process's proxy once the queue is closed.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
   /** The messages of the host, the queue and the timers. All others are for the instance. */
   enum Command {
-    /** Something may have changed about the lease: look. */
+    /** The lease may have expired or been renewed. */
     LOOK,
-    /** Somebody else shall have it. */
+    /** The singleton is to move to another process. */
     HAND_OVER,
-    /** Somebody else has it. */
+    /** This process has lost the singleton. */
     LOST,
     /** The instance has taken its stop message from the queue. */
     STOP_TAKEN,
-    /** The instance has had its time to stop. */
+    /** The instance has not stopped in time. */
     STOP_OVERDUE,
     STILL_STOPPING,
-    /** Nobody sends here any more. */
-    FORGOTTEN
+    /** The time for forwarding late messages has ended. */
+    LINGER_ENDED
   }
 
-  /** Told to the host once: the instance does nothing any more. */
+  /** Tells the host that the instance has stopped. */
   record Over(long token) implements SingletonHost.Command {}
 
   /** Tells the host to release the token when the instance has stopped. */
@@ -58,8 +57,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
   private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
-  /** Proxies on other nodes may not know yet; nothing is promised to those that know later. */
-  private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
+  /** How long an ended tenure forwards messages from remote proxies that have a stale location. */
+  private static final Duration LINGER_TIME = Duration.ofSeconds(30);
 
   private final RaftSingletonActor<M> singleton;
   private final long token;
@@ -74,15 +73,15 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private boolean isDraining;
 
   /**
-   * What this process has once per name.
+   * The objects that all tenures of one singleton in this process share.
    *
-   * @param whyNot why nothing may act here now, for people
+   * @param pauseReason explains in log messages why this process has no valid lease
    */
   record Local(
       ActorRef<SingletonHost.Command> host,
       ActorRef<Object> proxy,
       PauseBudget budget,
-      Supplier<String> whyNot,
+      Supplier<String> pauseReason,
       SingletonCounters counters) {}
 
   private Tenure(
@@ -107,7 +106,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   /**
-   * @param onReady gets the tenure and its queue when proxies may learn of them
+   * @param onReady called with the tenure and its queue when they can accept messages
    */
   static <M> Behavior<Object> create(
       RaftSingletonActor<M> singleton,
@@ -144,18 +143,18 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   private Behavior<Object> onCommand(Command command) {
     return switch (command) {
-      case LOOK -> look();
+      case LOOK -> checkLease();
       case HAND_OVER -> handOver();
       case LOST -> lost();
       case STOP_TAKEN -> onStopTaken();
       case STOP_OVERDUE -> onStopOverdue();
       case STILL_STOPPING -> warn();
-      case FORGOTTEN -> Behaviors.stopped();
+      case LINGER_ENDED -> Behaviors.stopped();
     };
   }
 
-  /** Pauses, or goes on; while paused, it looks again by itself. */
-  private Behavior<Object> look() {
+  /** Pauses or resumes the instance. A timer repeats the check during a pause. */
+  private Behavior<Object> checkLease() {
     if (stopped || phase == Phase.ABORTED) {
       return this;
     }
@@ -184,7 +183,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       local.host().tell(new GivenUp(token));
       stopAtOnce(
           "has too many waiting messages for the heap, and will be assigned again ("
-              + local.whyNot().get()
+              + local.pauseReason().get()
               + ")");
     } else if (!timers.isTimerActive(Command.LOOK)) {
       timers.startSingleTimer(Command.LOOK, LOOK_AGAIN_AFTER);
@@ -219,7 +218,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
         timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
       }
     }
-    return forgetLater();
+    return lingerIfEnded();
   }
 
   private Behavior<Object> onStopTaken() {
@@ -228,11 +227,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  /**
-   * Limits the time to stop, because no shutdown ends a rebalancing. A behavior that handles all
-   * signals ignores the one that stops it, and another may wait for a message that the proxies keep
-   * for its successor. A pause does not count.
-   */
+  /** Starts the stop timeout, without which a rebalancing could wait forever. For example, a behavior that handles all signals ignores the stop signal, or a behavior waits for a message that the proxies keep for its successor. The timeout starts again after a pause. */
   private void limitDraining() {
     if (isDraining && !paused) {
       long phaseNanos =
@@ -255,7 +250,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   private Behavior<Object> lost() {
     stopAtOnce("is lost");
-    return forgetLater();
+    return lingerIfEnded();
   }
 
   private void stopAtOnce(String why) {
@@ -295,7 +290,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       stoppedByItself(terminated);
     }
     local.host().tell(new Over(token));
-    return forgetLater();
+    return lingerIfEnded();
   }
 
   private void stoppedByItself(Terminated terminated) {
@@ -321,9 +316,9 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     }
   }
 
-  private Behavior<Object> forgetLater() {
+  private Behavior<Object> lingerIfEnded() {
     if (stopped && phase != Phase.ACTING) {
-      timers.startSingleTimer(Command.FORGOTTEN, FORGOTTEN_AFTER);
+      timers.startSingleTimer(Command.LINGER_ENDED, LINGER_TIME);
     }
     return this;
   }

@@ -11,14 +11,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/**
- * Draws tokens from the coordination group, by acquiring a lease under a new name and releasing it
- * at once. One draw is under way at a time, and serves all who asked before it began. So a token is
- * greater than all that existed when it was asked for, and a process needs only a name or two in
- * the table, however many actors it starts. Safe for any thread.
- */
+/** Obtains tokens from the coordination group, by acquiring a lease under a new name and releasing it at once. One request is pending at a time, and its token goes to all callers that asked before it was sent. So a caller's token is greater than all tokens that existed when it asked, and a process needs only one or two names in the coordination table. The class is thread-safe. */
 final class TokenSource implements Extension {
-  /** Also the time after which the table forgets the name if this process dies. */
+  /** The request timeout, and also the time after which the lease expires if this process dies. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final ExtensionId<TokenSource> ID =

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import scala.jdk.javaapi.OptionConverters;
 
-/** Finds the application's choices for Pekko's singleton that have no effect on one of ours. */
+/** Finds settings for Pekko's singleton that have no effect when pekko-raft runs the singleton. */
 final class UnusedSettings {
   private static final String ROLE = "pekko.cluster.singleton.role";
   private static final String PEKKO_BUFFER = "pekko.cluster.singleton-proxy.buffer-size";
@@ -30,7 +30,7 @@ final class UnusedSettings {
 
   private UnusedSettings() {}
 
-  /** Lists them for a singleton of {@link RaftSingleton#init}. */
+  /** Returns the unused settings for a singleton of {@link RaftSingleton#init}. */
   static List<String> ofInit(Config config, String name, RaftSingletonSettings used) {
     Map<String, String> unused = configured(config, name);
     unused.remove(ROLE, used.role().orElse(""));
@@ -38,7 +38,7 @@ final class UnusedSettings {
     return lines(unused);
   }
 
-  /** Lists them for a singleton of {@link RaftClusterSingleton}. */
+  /** Returns the unused settings for a singleton of {@link RaftClusterSingleton}. */
   static List<String> ofSetup(Config config, String name, ClusterSingletonSettings given) {
     Map<String, String> unused = configured(config, name);
     unused.remove(ROLE);

@@ -10,15 +10,13 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 /**
  * Starts actors below {@code /user}, beside those of the application.
  *
- * <p>An actor system that ends waits for these first, however long a handler of theirs takes, and
- * only then closes its remoting and stops what is below {@code /system}. So the session can renew
- * the lease of an instance there until it has stopped, whatever time limit of the shutdown is over.
+ * <p>A terminating actor system waits for these actors, however long their handlers take, before it closes remoting and stops the actors below {@code /system}. So the session can renew an instance's lease until the instance has stopped, even after the shutdown's timeouts have expired.
  */
 final class UserGuardian {
   private UserGuardian() {}
 
   /**
-   * Pekko's typed systems have no method for it, as their guardian is the application's own.
+   * Starts a child of the user guardian. A typed actor system has no public method for this.
    *
    * @throws IllegalStateException if the actor system is ending
    */

@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.dispatch.ControlMessage;
 import org.apache.pekko.pattern.Patterns;
 
-/** An actor that uses a random feature at each job, and notes each promise that Pekko breaks. */
+/** An actor that uses a random feature for each job, and records violations of Pekko's guarantees. */
 final class GeneratedActor {
   enum Feature {
     TIMERS,
@@ -84,7 +84,7 @@ final class GeneratedActor {
     this.endLease = endLease;
   }
 
-  /** Returns the events that Pekko still owes the actor. */
+  /** Returns the events that the actor still expects. */
   List<Object> awaited() {
     List<Object> all = new ArrayList<>(ticks.values());
     all.addAll(watched);

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.Props;
 
 /**
  * Generates an actor from each seed, pauses it at random points of virtual time, and checks Pekko's
- * promises. {@code -Draft.seed=S} replays one seed, and {@code -Draft.pause.seeds=N} runs more.
+ * guarantees. {@code -Draft.seed=S} replays one seed, and {@code -Draft.pause.seeds=N} runs more.
  */
 public final class RandomPauses {
   /**
@@ -54,7 +54,7 @@ public final class RandomPauses {
           .forEach(features::add);
     }
     if (features.contains(Feature.BACKOFF)) {
-      // That supervisor has a stash of its own, in which Pekko does not keep the other promises.
+      // The backoff supervisor has its own stash, which breaks the other features' guarantees.
       features.retainAll(List.of(Feature.BACKOFF, Feature.TIMERS, Feature.ADAPTER, Feature.PIPE));
     }
     generated = new GeneratedActor(features, random.split(), cluster::now, () -> setLease(false));
@@ -98,7 +98,7 @@ public final class RandomPauses {
     pausable.lease().accept(isValid);
   }
 
-  /** Returns the broken promises. */
+  /** Runs the scenario and returns the violations. */
   private List<String> play() {
     for (int step = 0; step < 40; step++) {
       cluster.machine("a").run(this::step);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Each fault by itself: who acts, and how long nobody does. */
+/** Injects one fault at a time, and checks where the singleton runs and how long failover takes. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class SingletonFaultsTest {
@@ -22,14 +22,14 @@ class SingletonFaultsTest {
   private final String home = invoicing.awaitHome();
   private final long token = invoicing.instances.newestToken();
 
-  private void movesIn(String fault, Duration limit) {
-    Duration nobody = invoicing.awaitNext(token);
-    System.out.printf("%s: the next instance acts after %d ms%n", fault, nobody.toMillis());
-    assertThat(nobody).isLessThan(limit);
+  private void assertMovesWithin(String fault, Duration limit) {
+    Duration downtime = invoicing.awaitNext(token);
+    System.out.printf("%s: the next instance acts after %d ms%n", fault, downtime.toMillis());
+    assertThat(downtime).isLessThan(limit);
   }
 
-  /** All is well again: one instance, where it is now, and the other has stopped. */
-  private void heals() {
+  /** Ends all faults, and checks that exactly one instance remains. */
+  private void healAndCheck() {
     cluster.heal();
     for (String name : cluster.names()) {
       cluster.resume(name);
@@ -42,7 +42,7 @@ class SingletonFaultsTest {
     assertThat(tokens).isSorted().doesNotHaveDuplicates();
   }
 
-  /** One of the other processes leads the group from now on. */
+  /** Moves the leadership to a process other than the host, and returns that process. */
   private String leaderElsewhere() {
     String leader = cluster.others(home).get(0);
     invoicing.lead(leader);
@@ -54,32 +54,32 @@ class SingletonFaultsTest {
   }
 
   @Test
-  void its_process_is_cut_off() {
+  void the_singleton_moves_when_its_host_is_isolated() {
     invoicing.lead(third(home, invoicing.awaitLeader()));
     cluster.isolate(home);
-    movesIn("cut off", SOON);
+    assertMovesWithin("cut off", SOON);
     assertThat(invoicing.instances.processes()).hasSize(2).startsWith(home);
-    heals();
+    healAndCheck();
     assertThat(invoicing.lateWritesRefused()).isPositive();
   }
 
   @Test
-  void its_process_is_cut_off_and_leads_the_group() {
+  void the_singleton_moves_when_its_host_is_the_leader_and_is_isolated() {
     invoicing.lead(home);
     cluster.isolate(home);
-    movesIn("cut off with the leader", Duration.ofSeconds(3));
-    heals();
+    assertMovesWithin("cut off with the leader", Duration.ofSeconds(3));
+    healAndCheck();
   }
 
   @Test
-  void its_process_crashes() {
+  void the_singleton_moves_when_its_host_crashes() {
     cluster.crash(home);
-    movesIn("crash", Duration.ofSeconds(3));
-    heals();
+    assertMovesWithin("crash", Duration.ofSeconds(3));
+    healAndCheck();
   }
 
   @Test
-  void its_process_ends_in_order_and_nobody_acts_before_it_has_finished_its_work() {
+  void in_a_graceful_shutdown_the_successor_waits_until_the_instance_has_stopped() {
     leaderElsewhere();
     cluster.always(
         "the next begins when the last has stopped",
@@ -88,24 +88,24 @@ class SingletonFaultsTest {
     cluster.terminate(home);
     invoicing.awaitNext(token);
     System.out.printf("termination: after %d ms%n", cluster.now().minus(before).toMillis());
-    heals();
+    healAndCheck();
   }
 
-  /** It outlasts the time limits of the coordinated shutdown. */
+  /** The handler outlasts the timeouts of the coordinated shutdown. */
   @Test
-  void its_process_ends_in_a_long_handler_and_nobody_acts_before_that_is_done() {
+  void the_successor_waits_for_a_long_handler_when_the_host_shuts_down() {
     leaderElsewhere();
     invoicing.endAtWork(home, Duration.ofSeconds(15));
-    movesIn("termination in a long handler", Duration.ofSeconds(1));
-    heals();
+    assertMovesWithin("termination in a long handler", Duration.ofSeconds(1));
+    healAndCheck();
   }
 
   @Test
-  void its_process_ends_in_a_long_handler_and_leads_the_group() {
+  void the_successor_waits_for_a_long_handler_when_the_host_is_the_leader_and_shuts_down() {
     invoicing.lead(home);
     invoicing.endAtWork(home, Duration.ofSeconds(15));
-    movesIn("termination of the leader in a long handler", Duration.ofSeconds(1));
-    heals();
+    assertMovesWithin("termination of the leader in a long handler", Duration.ofSeconds(1));
+    healAndCheck();
   }
 
   @Test
@@ -114,68 +114,68 @@ class SingletonFaultsTest {
     cluster.isolate(leader);
     cluster.elapse(Duration.ofSeconds(4));
     assertThat(invoicing.instances.newestToken()).isEqualTo(token);
-    heals();
+    healAndCheck();
     assertThat(invoicing.instances.tokens()).containsExactly(token);
   }
 
   @Test
-  void a_cut_from_the_leader_alone_moves_it_though_both_hear_the_third() {
+  void the_singleton_moves_when_only_the_link_between_host_and_leader_is_cut() {
     String leader = leaderElsewhere();
     cluster.cut(home, leader);
-    movesIn("cut from the leader alone", Duration.ofSeconds(3));
-    heals();
+    assertMovesWithin("cut from the leader alone", Duration.ofSeconds(3));
+    healAndCheck();
   }
 
   @Test
-  void its_words_do_not_reach_the_leader() {
+  void the_singleton_moves_when_messages_from_host_to_leader_are_lost() {
     String leader = leaderElsewhere();
     cluster.cutOneWay(home, leader);
-    movesIn("cut one way, to the leader", Duration.ofSeconds(3));
-    heals();
+    assertMovesWithin("cut one way, to the leader", Duration.ofSeconds(3));
+    healAndCheck();
   }
 
   @Test
-  void the_leaders_words_do_not_reach_it() {
+  void one_instance_remains_after_messages_from_leader_to_host_were_lost() {
     String leader = leaderElsewhere();
     cluster.cutOneWay(leader, home);
     cluster.elapse(Duration.ofSeconds(4));
-    heals();
+    healAndCheck();
   }
 
   @Test
-  void its_process_stands_still_and_handles_nothing_when_it_wakes() {
+  void a_frozen_instance_is_replaced_and_handles_nothing_when_it_resumes() {
     cluster.pause(home);
-    movesIn("pause", Duration.ofSeconds(3));
-    heals();
+    assertMovesWithin("pause", Duration.ofSeconds(3));
+    healAndCheck();
   }
 
   @Test
-  void its_link_flaps() {
+  void one_instance_remains_after_the_hosts_link_has_flapped() {
     for (int i = 0; i < 10; i++) {
       cluster.isolate(home);
       cluster.elapse(Duration.ofMillis(60L * i));
       cluster.heal();
       cluster.elapse(Duration.ofMillis(150));
     }
-    heals();
+    healAndCheck();
   }
 
   @Test
-  void all_machines_lose_their_power() {
+  void the_singleton_restarts_after_all_machines_lose_power() {
     cluster.world().losePower();
     cluster.elapse(Duration.ofSeconds(1));
     cluster.names().forEach(cluster::start);
-    movesIn("loss of all power", Duration.ofSeconds(5));
-    heals();
+    assertMovesWithin("loss of all power", Duration.ofSeconds(5));
+    healAndCheck();
   }
 
   @Test
-  void without_a_majority_nobody_acts() {
+  void no_instance_is_active_without_a_majority() {
     cluster.others(home).forEach(cluster::crash);
     cluster.elapse(Duration.ofSeconds(2));
     long acts = invoicing.instances.acts();
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(invoicing.instances.acts()).isEqualTo(acts);
-    heals();
+    healAndCheck();
   }
 }

@@ -31,10 +31,7 @@ class SingletonPictureTest {
     STOP
   }
 
-  /**
-   * Writes stock lists. The mistake: a job of the system's scheduler, which goes on behind the gate
-   * of its singleton, writes without the token, so that nobody can refuse it.
-   */
+  /** An application with a deliberate bug: its singleton writes from a scheduler job, which keeps running after the lease has ended. The writes are not fenced, so stale writes succeed. */
   private static final class Stock {
     final Instances instances = Instances.of("stock");
     private long lastWriter;
@@ -80,7 +77,7 @@ class SingletonPictureTest {
   }
 
   @Test
-  void an_instance_that_is_behind_is_seen_to_write_after_the_next_one() throws IOException {
+  void the_picture_shows_a_stale_instance_writing_after_its_successor() throws IOException {
     Files.deleteIfExists(Pictures.file(PICTURE));
     assertThatThrownBy(() -> Pictures.of(PICTURE, () -> new Stock().run()))
         .isInstanceOf(InvariantViolation.class)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A singleton that needs ten seconds and its timers after its stop message. */
+/** Tests the shutdown of a singleton that stops on a timer, ten seconds after its stop message. */
 @Tag("slow")
 @ExtendWith(QuietLog.class)
 class SingletonStopTest {
@@ -72,7 +72,7 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void it_has_as_much_time_as_pekko_gives_it(int processes) {
+  void the_instance_has_as_much_time_to_stop_as_in_pekko(int processes) {
     try (ApplicationCluster cluster = start(processes, 1)) {
       assertThat(timeToTerminate(cluster, host())).isLessThan(Duration.ofSeconds(11));
       assertThat(heard).containsExactly("stop", "finished");
@@ -81,7 +81,7 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 150", "5, 4, 50", "3, 5, 2500", "5, 6, 2000"})
-  void it_finishes_when_all_processes_stop_and_its_host_is_the_last_to_begin(
+  void the_instance_finishes_when_its_host_is_the_last_to_begin_shutting_down(
       int processes, long seed, long laterMillis) {
     try (ApplicationCluster cluster = start(processes, seed)) {
       cluster.others(host()).forEach(name -> cluster.machine(name).beginTermination(() -> {}));
@@ -97,7 +97,7 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void it_finishes_when_the_processes_begin_to_stop_a_second_apart(int processes) {
+  void the_instance_finishes_when_the_processes_begin_to_stop_a_second_apart(int processes) {
     try (ApplicationCluster cluster = start(processes, 1)) {
       for (String name : cluster.others(host())) {
         cluster.machine(name).beginTermination(() -> {});
@@ -109,7 +109,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void a_member_that_takes_the_majority_away_waits_three_seconds_for_a_host_that_stays() {
+  void a_member_needed_for_the_majority_delays_its_shutdown_by_three_seconds() {
     try (ApplicationCluster cluster = start(3, 1)) {
       List<String> others = cluster.others(host());
       cluster.terminate(others.get(0));
@@ -119,7 +119,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void no_message_is_lost_if_it_outlasts_the_shutdown() {
+  void no_message_is_lost_if_the_instance_does_not_stop_in_time() {
     timeToStop = Duration.ofHours(1);
     try (ApplicationCluster cluster = start(3, 1)) {
       String host = host();
@@ -137,7 +137,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void other_processes_keep_their_messages_for_the_successor_while_it_stops() {
+  void remote_proxies_buffer_messages_while_the_instance_stops() {
     try (ApplicationCluster cluster = start(3, 1)) {
       String host = host();
       String sender = cluster.others(host).get(0);
@@ -152,7 +152,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void a_member_does_not_wait_for_a_host_that_stays() {
+  void a_member_not_needed_for_the_majority_shuts_down_promptly() {
     try (ApplicationCluster cluster = start(3, 1)) {
       assertThat(timeToTerminate(cluster, cluster.others(host()).get(0)))
           .isLessThan(Duration.ofMillis(500));
@@ -161,7 +161,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void without_a_majority_it_gets_no_stop_message_and_the_shutdown_does_not_wait_in_vain() {
+  void without_a_majority_the_host_shuts_down_without_delivering_the_stop_message() {
     try (ApplicationCluster cluster = start(3, 1)) {
       cluster.others(host()).forEach(cluster::crash);
       cluster.elapse(Duration.ofSeconds(1));
@@ -171,7 +171,7 @@ class SingletonStopTest {
   }
 
   @Test
-  void a_pause_with_too_many_messages_stops_it_and_the_name_is_assigned_again() {
+  void a_paused_instance_with_too_many_messages_is_stopped_and_replaced() {
     try (ApplicationCluster cluster = start(3, 1)) {
       String host = host();
       cluster.others(host).forEach(cluster::pause);

@@ -13,24 +13,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * Whatever goes wrong at random. {@code -Draft.singleton.seeds=N} runs N seeds, {@code
- * -Draft.singleton.seed.first=S} from S on.
- */
+/** Runs a singleton under random faults. {@code -Draft.singleton.seeds=N} runs N seeds, and {@code -Draft.singleton.seed.first=S} sets the first seed. */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
 class SingletonSwarmTest {
   private static final int SEEDS = Integer.getInteger("raft.singleton.seeds", 20);
   private static final long FIRST = Long.getLong("raft.singleton.seed.first", 1);
 
-  /** One of them ends each run, when all else is well again. */
+  /** Each run ends with one of these faults, after the random faults have healed. */
   private static final List<String> LAST_FAULTS =
       List.of("end in a long handler", "group formed again", "backup put back");
 
   private record Result(
       Map<String, Integer> faults, int tenures, int issued, long refused, long steps, long hash) {}
 
-  /** A run that fails gets a picture. */
+  /** Runs one seed, and draws a picture of the run if it fails. */
   private static Result drawn(long seed, Duration faulty) {
     return Pictures.of("singletons-" + seed, () -> run(seed, faulty));
   }

@@ -41,7 +41,7 @@ class AcrossNodesTest {
   }
 
   @Test
-  void messages_travel_by_the_serialization_of_the_application() throws Exception {
+  void remote_messages_use_the_applications_serializer() throws Exception {
     Location location = b.assign(7);
     assertThat(location.actorPath()).startsWith("pekko://billing@127.0.0.1:");
     a.session.located(NAME, Optional.of(location));
@@ -50,7 +50,7 @@ class AcrossNodesTest {
   }
 
   @Test
-  void what_reaches_the_node_of_an_ended_tenure_follows_the_name() throws Exception {
+  void a_message_to_the_former_host_is_forwarded_to_the_successor() throws Exception {
     Location atB = b.assign(7);
     a.session.located(NAME, Optional.of(atB));
     b.session.located(NAME, Optional.of(atB));
@@ -58,7 +58,7 @@ class AcrossNodesTest {
     answers.expectMessage(new Issued(1));
     b.session.offered(NAME).handOver(7);
     assertThat(b.session.released.poll(20, TimeUnit.SECONDS)).isEqualTo(7);
-    a.proxy.tell(new Next(answers.ref())); // Nobody told a's proxy yet.
+    a.proxy.tell(new Next(answers.ref())); // This proxy still has the old location.
     awaitAtB(SingletonStatus::buffered, 1);
     Location atA = a.assign(9);
     b.session.located(NAME, Optional.of(atA));

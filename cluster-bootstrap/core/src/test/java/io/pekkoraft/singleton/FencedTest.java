@@ -238,7 +238,7 @@ public class FencedTest {
     }
   }
 
-  /** Passes each call on, and tells just before each commit whether the token's row is locked. */
+  /** Returns a data source that records before each commit whether the token's row is locked. */
   private DataSource reportingLocks(List<Boolean> locked) {
     return proxy(
         DataSource.class,
@@ -324,7 +324,7 @@ public class FencedTest {
   }
 
   @Test
-  void a_replaced_instance_learns_of_it_when_it_only_reads() throws SQLException {
+  void a_replaced_instance_is_refused_even_if_it_only_reads() throws SQLException {
     DataSource old = instance(1);
     instance(2);
     assertThatThrownBy(() -> invoices(old)).isInstanceOf(StaleTokenException.class);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The start and the end of an instance with the mailbox that the application has chosen. */
+/** Tests how an instance starts and stops with a mailbox that the application has chosen. */
 @Tag("pekko-internals")
 @ExtendWith(QuietLog.class)
 class InstanceMailboxTest {
@@ -84,7 +84,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void the_mailbox_of_a_deployment_applies_and_pauses_and_nothing_overtakes_the_start() {
+  void a_deployed_mailbox_is_used_and_paused_and_no_message_overtakes_the_start() {
     ActorRef<Object> proxy =
         startPaused(
             RaftSingletonActor.of(listener, "one")
@@ -189,7 +189,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void a_stop_message_beside_a_bounded_mailbox_can_cancel_a_waiting_receive_timeout() {
+  void with_a_bounded_mailbox_the_stop_message_can_cancel_a_queued_receive_timeout() {
     Behavior<Object> cancelling =
         Behaviors.setup(
             context -> {
@@ -216,7 +216,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void a_setup_that_stops_ends_the_instance() {
+  void an_instance_can_stop_in_its_setup() {
     startPaused(RaftSingletonActor.of(Behaviors.setup(context -> Behaviors.stopped()), "one"), 1);
     run(() -> session.hold(NAME, 1));
     run(() -> session.offered(NAME).handOver(1));

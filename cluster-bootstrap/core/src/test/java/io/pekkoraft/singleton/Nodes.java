@@ -15,14 +15,14 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Three members of a coordination group, each an actor system; all are ended at the end. */
+/** Three actor systems in this JVM that form a coordination group. */
 final class Nodes implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c");
 
   private final Map<String, ActorSystem<Void>> running = new LinkedHashMap<>();
 
   /**
-   * @param directory where each gets its data directory
+   * @param directory the parent of the nodes' data directories
    */
   Nodes(Path directory) throws IOException {
     Map<String, Integer> ports = freePorts();
@@ -82,7 +82,7 @@ final class Nodes implements AutoCloseable {
     return Map.copyOf(running);
   }
 
-  /** Ends one without a word, as far as an actor system can. */
+  /** Simulates a crash, by terminating a node without a coordinated shutdown. */
   void kill(String id) {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {
@@ -91,7 +91,7 @@ final class Nodes implements AutoCloseable {
     }
   }
 
-  /** Ends one in order. */
+  /** Stops a node with a coordinated shutdown. */
   void shutDown(String id) {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {

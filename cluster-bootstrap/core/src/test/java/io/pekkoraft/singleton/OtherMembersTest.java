@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
-/** A singleton goes on while the members of the group behind it are replaced, one by one. */
+/** Tests a singleton while the members of the coordination group are replaced one by one. */
 class OtherMembersTest {
   private static final String NAME = "invoices";
   private static final String STOP = "stop, please";
@@ -60,7 +60,7 @@ class OtherMembersTest {
     return members.voters().stream().map(voter -> voter.id().value()).toList();
   }
 
-  /** Asks until it is done: the change before may not be known to be over everywhere. */
+  /** Removes a member. Retries, because the previous change may still appear to be in progress. */
   private static void remove(ApplicationCluster cluster, String by, String who) {
     MembershipOutcome outcome = null;
     for (int i = 0; i < 20 && !(outcome instanceof MembershipOutcome.Changed); i++) {
@@ -73,7 +73,7 @@ class OtherMembersTest {
   }
 
   @Test
-  void it_goes_on_while_all_members_are_replaced() {
+  void the_singleton_stays_available_while_all_members_are_replaced() {
     ApplicationTestKit kit =
         ApplicationTestKit.of(this::main)
             .config("include classpath(\"pekko-raft-application.conf\")")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class PausedSingletonTest {
   @Test
-  void a_pause_breaks_none_of_pekkos_promises() {
+  void a_pause_violates_none_of_pekkos_guarantees() {
     RandomPauses.check(PausedSingletonTest::start);
   }
 

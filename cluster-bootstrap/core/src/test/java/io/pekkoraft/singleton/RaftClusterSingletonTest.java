@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.concurrent.duration.FiniteDuration;
 
-/** An application of Pekko's {@code ClusterSingleton}, unchanged, served by ours. */
+/** Runs unchanged code for Pekko's {@code ClusterSingleton} on {@link RaftClusterSingleton}. */
 @Tag("pekko-internals")
 @Tag("slow")
 class RaftClusterSingletonTest {
@@ -83,7 +83,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void init_of_pekko_is_served_by_the_session() throws Exception {
+  void pekkos_init_starts_a_raft_singleton() throws Exception {
     ActorRef<String> proxy =
         ClusterSingleton.get(system)
             .init(
@@ -101,7 +101,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void without_a_stop_message_it_is_stopped() throws Exception {
+  void a_handover_stops_an_instance_that_has_no_stop_message() throws Exception {
     ActorRef<String> proxy =
         ClusterSingleton.get(system).init(SingletonActor.of(counter(), "GlobalCounter"));
     assign("singleton/GlobalCounter", 7);
@@ -113,7 +113,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void roles_and_buffers_are_taken_over() {
+  void pekkos_role_and_buffer_size_settings_apply() {
     ClusterSingletonSettings settings = ClusterSingletonSettings.create(system);
     ClusterSingleton.get(system)
         .init(SingletonActor.of(counter(), "here").withSettings(settings.withRole("backend")));
@@ -138,7 +138,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void another_data_center_is_refused_and_this_one_and_leases_are_warned_about() {
+  void a_remote_data_center_is_refused_and_a_local_data_center_or_a_lease_causes_a_warning() {
     ClusterSingletonSettings settings = ClusterSingletonSettings.create(system);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> init("one", settings.withDataCenter("there")))
@@ -152,7 +152,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void raft_singleton_names_unused_settings_at_its_first_init_only() {
+  void only_the_first_init_warns_of_unused_settings() {
     RaftSingletonActor<String> actor =
         RaftSingletonActor.of(counter(), "own").withStopMessage("goodbye");
     LoggingTestKit warning = LoggingTestKit.warn("self-data-center = here");
@@ -166,9 +166,9 @@ class RaftClusterSingletonTest {
         .init(SingletonActor.of(counter(), name).withSettings(settings));
   }
 
-  /** Pekko does not promise that {@code ClusterSingleton} can be replaced: look at each version. */
+  /** Pekko does not support replacing {@code ClusterSingleton}, so an upgrade could change it. */
   @Test
-  void this_version_of_pekko_is_the_one_that_the_bridge_knows() {
+  void pekkos_singleton_classes_have_the_expected_methods_and_fields() {
     assertThat(
             Arrays.stream(ClusterSingleton.class.getMethods())
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))

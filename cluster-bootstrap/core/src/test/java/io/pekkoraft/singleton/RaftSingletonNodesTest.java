@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real members of a coordination group, and singletons on them. */
+/** Tests singletons on three real members of a coordination group. */
 @Tag("slow")
 class RaftSingletonNodesTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -35,7 +35,7 @@ class RaftSingletonNodesTest {
 
   @TempDir Path temp;
 
-  /** What the instances did, in the order in which they did it: they are in one process here. */
+  /** The actions of all instances, in order. All nodes run in this JVM. */
   private final List<Act> acts = new CopyOnWriteArrayList<>();
 
   /** For each singleton, the proxy on each node. */
@@ -83,7 +83,7 @@ class RaftSingletonNodesTest {
   }
 
   @Test
-  void an_unchanged_application_of_pekkos_cluster_singleton_goes_on() throws IOException {
+  void unchanged_cluster_singleton_code_survives_a_crash_of_the_host() throws IOException {
     try (Nodes nodes = new Nodes(temp)) {
       InvoiceTable table = new InvoiceTable();
       Map<String, ActorRef<InvoiceNumbers.Command>> numbers = new HashMap<>();
@@ -163,7 +163,7 @@ class RaftSingletonNodesTest {
         .build();
   }
 
-  /** Asks through the proxy of a node until somebody answers. */
+  /** Sends messages through a node's proxy until an instance handles one. */
   private Act answer(String name, String node) {
     List<Act> answers = new ArrayList<>();
     ActorRef<String> proxy = proxies.getOrDefault(name, Map.of()).get(node);
@@ -185,7 +185,7 @@ class RaftSingletonNodesTest {
     return answer(name, "a").node();
   }
 
-  /** No instance did anything after one with a later token had. */
+  /** Asserts that no instance handled a message after an instance with a greater token did. */
   private void assertOneTenureAtATime() {
     Map<String, Long> newest = new HashMap<>();
     for (Act act : acts) {

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What may be given to {@code init}, and who hosts it. */
+/** Tests how {@code init} validates its argument, and which processes offer to host a singleton. */
 class RaftSingletonTest {
   private final ScriptedSession session = new ScriptedSession();
   private ActorTestKit kit = ActorTestKit.create();
@@ -31,7 +31,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void names_may_not_be_confused_by_their_actors() {
+  void singleton_names_do_not_collide_with_internal_actor_names() {
     RaftSingleton singletons = singletons("");
     ActorRef<String> one = singletons.init(singleton("one"));
     ActorRef<String> confusing = singletons.init(singleton("proxy-one"));
@@ -67,7 +67,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void a_name_must_be_that_of_an_actor_and_short() {
+  void a_name_must_be_a_valid_actor_name_of_at_most_200_characters() {
     assertThatIllegalArgumentException().isThrownBy(() -> singleton(""));
     assertThatIllegalArgumentException().isThrownBy(() -> singleton("a/b"));
     assertThatIllegalArgumentException().isThrownBy(() -> singleton("Zähler"));
@@ -78,7 +78,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void a_name_that_is_not_on_the_closed_list_is_refused() {
+  void a_name_that_is_not_in_the_configured_list_is_refused() {
     RaftSingleton singletons = singletons("pekko-raft.singleton.names = [ one, two ]");
     singletons.init(singleton("two"));
     assertThatIllegalArgumentException()

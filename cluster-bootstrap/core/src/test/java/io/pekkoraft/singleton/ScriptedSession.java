@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
-/** A session in the hands of a test, which says what is held, and hears what is said to it. */
+/** A fake session. The test decides which leases are held, and inspects the recorded calls. */
 final class ScriptedSession implements Session {
   final Map<String, Offer> offers = new ConcurrentHashMap<>();
   final BlockingQueue<Location> acting = new LinkedBlockingQueue<>();
@@ -31,7 +31,7 @@ final class ScriptedSession implements Session {
     held.remove(name);
   }
 
-  /** What this process offered to host under the name. */
+  /** Returns the offer that this process registered for the name. */
   Offer offered(String name) {
     return Objects.requireNonNull(offers.get(name), name);
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An instance from its assignment to its end, and what its proxy does meanwhile. */
+/** Tests the life cycle of an instance, and the proxy's behavior at each stage. */
 @Tag("pekko-internals")
 @Tag("slow")
 class TenureTest {
@@ -66,7 +66,7 @@ class TenureTest {
     kit.shutdownTestKit();
   }
 
-  /** Says what it is told, with its token; stops some time after it was asked to. */
+  /** Returns a behavior that reports each message with its token, and stops only on "stop". */
   private Behavior<String> instance(FencingToken token) {
     return Behaviors.setup(
         context -> {
@@ -126,7 +126,7 @@ class TenureTest {
   }
 
   @Test
-  void it_is_released_only_when_it_has_stopped() throws Exception {
+  void the_token_is_released_only_when_the_instance_has_stopped() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     offer().handOver(7);
@@ -139,7 +139,7 @@ class TenureTest {
   }
 
   @Test
-  void a_handler_that_does_not_return_is_not_released_over() throws Exception {
+  void the_token_is_not_released_while_a_handler_is_running() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     proxy.tell("hang");
     heard.expectMessage("7 started");
@@ -154,7 +154,7 @@ class TenureTest {
   }
 
   @Test
-  void what_comes_after_a_hand_over_began_goes_to_the_next() throws Exception {
+  void messages_sent_during_a_handover_go_to_the_successor() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     proxy.tell("one");
     heard.expectMessage("7 started");
@@ -162,7 +162,7 @@ class TenureTest {
     offer().handOver(7);
     heard.expectMessage("7 stop, please");
     proxy.tell("two");
-    ActorRef<Object> tenure = tenure(7); // As a proxy of another node that does not know yet.
+    ActorRef<Object> tenure = tenure(7); // A remote proxy with a stale location sends here.
     tenure.tell("three");
     await(() -> assertThat(status().buffered()).isEqualTo(2));
     instanceOf(7).tell("stop");
@@ -189,7 +189,7 @@ class TenureTest {
     offer().lost(7);
     handlerMayReturn.countDown();
     heard.expectMessage("7 stopped");
-    session.located(NAME, Optional.of(assign(9))); // Said by the host when it knows of the end.
+    session.located(NAME, Optional.of(assign(9))); // Waits until the host has seen the stop.
     assertThat(session.released).isEmpty();
     heard.expectMessage("9 started");
     heard.expectMessage("9 after the end of the lease");
@@ -217,7 +217,7 @@ class TenureTest {
   }
 
   @Test
-  void the_next_tenure_here_waits_until_the_instance_of_the_last_has_stopped() throws Exception {
+  void a_successor_on_the_same_host_waits_until_the_old_instance_has_stopped() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     proxy.tell("hang");
     heard.expectMessage("7 started");
@@ -234,7 +234,7 @@ class TenureTest {
   }
 
   @Test
-  void a_next_tenure_that_never_began_is_given_back_at_once() throws Exception {
+  void a_handover_releases_the_token_at_once_if_its_instance_has_not_started() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     proxy.tell("hang");
     heard.expectMessage("7 started");
@@ -260,7 +260,7 @@ class TenureTest {
     proxy.tell("two");
     await(() -> assertThat(status().kept()).isEqualTo(2));
     heard.expectNoMessage(SHORT);
-    session.hold(NAME, 7); // Nobody says that it is resumed.
+    session.hold(NAME, 7); // The session does not call resumed().
     heard.expectMessage("7 one");
     heard.expectMessage("7 two");
     await(() -> assertThat(status().paused()).isFalse());
@@ -285,7 +285,7 @@ class TenureTest {
   }
 
   @Test
-  void an_instance_that_stops_by_itself_stays_gone_until_it_is_moved() throws Exception {
+  void an_instance_that_stops_itself_is_not_restarted_until_the_singleton_moves() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     proxy.tell("stop");
@@ -302,7 +302,7 @@ class TenureTest {
   }
 
   @Test
-  void an_instance_that_fails_stays_gone_until_it_is_moved() throws Exception {
+  void a_failed_instance_is_not_restarted_until_the_singleton_moves() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     proxy.tell("fail");
@@ -317,7 +317,7 @@ class TenureTest {
   }
 
   @Test
-  void the_proxy_keeps_the_newest_messages_while_nobody_acts() throws Exception {
+  void the_proxy_keeps_the_newest_messages_while_no_instance_is_active() throws Exception {
     for (int i = 0; i < 5; i++) {
       proxy.tell("message " + i);
     }

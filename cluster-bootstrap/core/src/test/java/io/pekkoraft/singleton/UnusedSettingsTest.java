@@ -15,7 +15,7 @@ class UnusedSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"application", "cluster", "dev", "test"})
-  void defaults_and_our_includes_are_not_named(String file) {
+  void defaults_and_our_includes_are_not_reported(String file) {
     Config config = load("include required(classpath(\"pekko-raft-" + file + ".conf\"))");
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).isEmpty();
@@ -34,7 +34,7 @@ class UnusedSettingsTest {
         "pekko.actor.deployment.\"/singletonManager*/*\".dispatcher = mine",
         "pekko.actor.deployment.\"/singletonProxy*\".dispatcher = mine"
       })
-  void both_ways_name_a_setting_without_effect_once(String line) {
+  void init_and_setup_both_report_an_unused_setting_once(String line) {
     Config config = load("include classpath(\"pekko-raft-cluster.conf\")\n" + line);
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).containsExactly(line);
@@ -43,7 +43,7 @@ class UnusedSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"min-nr-of-members = 3", "role.backend.min-nr-of-members = 2"})
-  void setup_does_not_name_the_minimum_size_of_a_cluster(String line) {
+  void setup_does_not_report_the_minimum_size_of_a_cluster(String line) {
     Config config = load("pekko.cluster." + line);
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS))
@@ -52,14 +52,14 @@ class UnusedSettingsTest {
   }
 
   @Test
-  void the_deployment_of_another_singleton_is_not_named() {
+  void the_deployment_of_another_singleton_is_not_reported() {
     Config config = load("pekko.actor.deployment.\"/singletonManagerjob/*\".mailbox = mine");
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).isEmpty();
   }
 
   @Test
-  void a_role_and_a_buffer_size_are_named_only_where_they_do_not_apply() {
+  void a_role_and_a_buffer_size_are_reported_only_where_they_do_not_apply() {
     String role = "pekko.cluster.singleton.role = backend";
     String buffer = "pekko.cluster.singleton-proxy.buffer-size = 5";
     String ownBuffer = "pekko-raft.singleton.buffer-size = 7";
@@ -73,7 +73,7 @@ class UnusedSettingsTest {
   }
 
   @Test
-  void choices_in_the_code_are_named() {
+  void settings_made_in_code_are_reported() {
     Config config = load("");
     ClusterSingletonSettings given =
         pekkos(load("pekko.cluster.singleton-proxy.singleton-identification-interval = 4s"))

@@ -5,12 +5,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/** What is known about several processes: changed under a lock, and waited for. */
+/** A lock and a condition with which a test updates and awaits the state of its child processes. */
 public final class Board {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /** Runs it under the lock, and wakes those who wait. */
+  /** Runs the change under the lock, and wakes all waiting threads. */
   public void change(Runnable change) {
     lock.lock();
     try {
@@ -21,12 +21,9 @@ public final class Board {
     }
   }
 
-  /**
-   * @param condition asked under the lock after each change
-   * @return true as soon as it is true, false if it is not within the time
-   */
-  public boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
-    long left = patience.toNanos();
+  /** Waits for the condition, which is checked under the lock. Returns false after the timeout. */
+  public boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+    long left = timeout.toNanos();
     lock.lockInterruptibly();
     try {
       while (!condition.getAsBoolean()) {

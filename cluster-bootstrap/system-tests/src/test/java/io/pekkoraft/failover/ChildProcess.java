@@ -14,8 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A Java program on this one's class path, as a process of ours: it tells us {@link Report}s, we
- * tell it lines, and it ends when its input does.
+ * A child JVM with this JVM's class path. It prints {@link Report}s, reads commands from its standard input, and exits when that input is closed.
  */
 public final class ChildProcess {
   private final RunningProgram process;
@@ -25,29 +24,25 @@ public final class ChildProcess {
     this.process = process;
   }
 
-  /**
-   * As {@link #start(List, List, Class, List, Path, Consumer)}, with no options of Java's beyond
-   * those that all have.
-   */
+  /** Starts a process with the default JVM options. */
   public static ChildProcess start(
-      List<String> around,
+      List<String> wrapper,
       Class<?> main,
       List<String> arguments,
       Path log,
       Consumer<Report> reports)
       throws IOException {
-    return start(around, List.of(), main, arguments, log, reports);
+    return start(wrapper, List.of(), main, arguments, log, reports);
   }
 
   /**
-   * @param around what runs the command, such as {@code ip netns exec NAME}; it must become the
-   *     command, so that the process keeps its id
-   * @param options of Java's, as {@code -X...}; {@code -cp} for another class path
-   * @param log gets, at its end, the lines that are no reports
-   * @param reports told on a thread of their own, in order
+   * @param wrapper a command prefix, such as {@code ip netns exec NAME}; it must exec the JVM, so that the process id stays the same
+   * @param options additional JVM options; {@code -cp} replaces the class path
+   * @param log the file to which all output other than reports is appended
+   * @param reports receives the reports in order, on a separate thread
    */
   public static ChildProcess start(
-      List<String> around,
+      List<String> wrapper,
       List<String> options,
       Class<?> main,
       List<String> arguments,
@@ -69,7 +64,7 @@ public final class ChildProcess {
     RunningProgram process =
         Program.java(Program.CLASS_PATH, main.getName(), all)
             .with(arguments)
-            .under(around)
+            .under(wrapper)
             .onLine(
                 line ->
                     Report.parse(line)
@@ -80,7 +75,7 @@ public final class ChildProcess {
     return new ChildProcess(process);
   }
 
-  /** Says a line to it; nothing happens if it has ended. */
+  /** Writes a line to the process's standard input. Does nothing if the process has exited. */
   public void tell(String line) {
     process.tell(line);
   }
@@ -98,30 +93,30 @@ public final class ChildProcess {
     lastTask = process.endOfOutput().thenRun(task).toCompletableFuture();
   }
 
-  /** Waits for its end, and for the task of {@link #afterLastReport}. */
+  /** Waits for the process and the task of {@link #afterLastReport}, and returns the exit code. */
   public int exitCode() {
     lastTask.join();
     return process.awaitEnd();
   }
 
-  /** As {@code kill -9}; returns at once. */
+  /** Sends SIGKILL and returns at once. */
   public void kill() {
     process.kill();
   }
 
-  /** As {@code kill -9}; returns when it has ended. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void end() {
     process.close();
   }
 
-  /** As {@code kill}: it may end in good order; returns at once. */
+  /** Sends SIGTERM and returns at once. */
   public void terminate() {
     process.terminate();
   }
 
-  /** Waits for its end and the last of its output; kills it if that takes longer. */
-  public void awaitEnd(Duration patience) {
-    if (!process.endsWithin(patience)) {
+  /** Waits until the process has exited and its output is read. Kills it after the timeout. */
+  public void awaitEnd(Duration timeout) {
+    if (!process.endsWithin(timeout)) {
       process.close();
       process.awaitEnd();
     }

@@ -9,7 +9,7 @@ public final class ClientSystem {
   private ClientSystem() {}
 
   /**
-   * @param host where members reach it
+   * @param host the address at which members can reach this process
    */
   public static ActorSystem<Void> start(String host) {
     return ActorSystem.create(

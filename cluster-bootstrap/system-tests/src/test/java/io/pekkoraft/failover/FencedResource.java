@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance's connection to the {@link FencedResourceServer}. Used by one thread at a time. */
 final class FencedResource implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 1000;
+  private static final int TIMEOUT_MILLIS = 1000;
 
   private final @Nullable InetSocketAddress address;
   private final String name;
@@ -32,7 +32,7 @@ final class FencedResource implements AutoCloseable {
   }
 
   /**
-   * @param name of one of those that the server has, each with tokens of its own
+   * @param name the resource's name; the server tracks tokens separately for each name
    */
   static FencedResource at(String address, String name) {
     if (address.isEmpty()) {
@@ -50,9 +50,9 @@ final class FencedResource implements AutoCloseable {
   }
 
   /**
-   * One access, waited for.
+   * Accesses the resource and waits for the result.
    *
-   * @return {@code accepted}, {@code refused} as the token is stale, or {@code unknown} if the
+   * @return {@code accepted}, {@code refused} if the token is stale, or {@code unknown} if the
    *     resource did not answer in time
    */
   String use(long token, String instance, String question) {
@@ -66,7 +66,7 @@ final class FencedResource implements AutoCloseable {
         return answer;
       }
     } catch (IOException failed) {
-      // The next access connects again, so that no late answer is taken for another access's.
+      // The next access reconnects, so that it cannot read a late reply to this access.
     }
     close();
     return "unknown";
@@ -80,8 +80,8 @@ final class FencedResource implements AutoCloseable {
     Socket fresh = new Socket();
     socket = fresh;
     fresh.setTcpNoDelay(true);
-    fresh.setSoTimeout(PATIENCE_MILLIS);
-    fresh.connect(Objects.requireNonNull(address), PATIENCE_MILLIS);
+    fresh.setSoTimeout(TIMEOUT_MILLIS);
+    fresh.connect(Objects.requireNonNull(address), TIMEOUT_MILLIS);
     answers = new BufferedReader(new InputStreamReader(fresh.getInputStream(), UTF_8));
     return fresh;
   }
@@ -94,7 +94,7 @@ final class FencedResource implements AutoCloseable {
       try {
         open.close();
       } catch (IOException ignored) {
-        // It is not used any more.
+        // The socket is discarded anyway.
       }
     }
   }

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Resources as they have to be for a fencing token to help: a process that keeps the highest token
- * it has seen for each, and refuses lower ones. Arguments: the address to listen at. Reports its
- * {@code port}, then each {@code access}: its own time, token, instance, question, whether it was
- * accepted, and the resource's name.
+ * A process that serves fenced resources: it keeps the highest token for each resource, and refuses lower tokens. Its argument is the address to listen on. It reports its {@code port}, and then each {@code access} with time, token, instance, question, result and resource name.
  */
 public final class FencedResourceServer {
   private final Map<String, Long> highest = new HashMap<>();
@@ -47,11 +44,11 @@ public final class FencedResourceServer {
         client.getOutputStream().write((answer + "\n").getBytes(UTF_8));
       }
     } catch (IOException gone) {
-      // The client connects again if it wants anything.
+      // The client reconnects for its next access.
     }
   }
 
-  /** The rule of fencing. Accesses are reported in the order in which they took place. */
+  /** Accepts the access unless its token is stale. The lock keeps the reports in order. */
   private synchronized String access(
       long token, String instance, String question, String resource) {
     String answer = token == highest.merge(resource, token, Math::max) ? "accepted" : "refused";

@@ -13,11 +13,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One process of {@link RollingHoldersIT}: a member that asks for a lock and a leader latch at the
- * first line of its input. It has no code for its shutdown. Its argument is its configuration.
+ * One process of {@link RollingHoldersIT}: a member that requests a lock and a leader latch when it reads a line of input. It has no shutdown code of its own. Its argument is its configuration.
  */
 public final class HolderProcess {
-  /** So long that nothing moves because it has expired. */
+  /** Long enough that neither the lock nor the latch expires during the test. */
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -31,11 +30,11 @@ public final class HolderProcess {
     Structures state = new Structures();
     RaftMember member = PekkoRaft.get(system).start("shared", state);
     RaftStructures shared = RaftStructures.of(system, member, state, TIME_TO_LIVE);
-    SingletonNode.endWithInput(line -> stand(shared));
+    SingletonNode.endWithInput(line -> requestLockAndLatch(shared));
     var unused = member.whenReady(PATIENCE).thenRun(() -> write(shared, "ready"));
   }
 
-  private static void stand(RaftStructures shared) {
+  private static void requestLockAndLatch(RaftStructures shared) {
     var unused = shared.lock("lock").acquire(PATIENCE).thenAccept(HolderProcess::granted);
     var unusedToo =
         shared.latch(

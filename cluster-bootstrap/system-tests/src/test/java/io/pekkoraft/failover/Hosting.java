@@ -3,22 +3,22 @@ package io.pekkoraft.failover;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A node's part in having one instance among three nodes. */
+/** One node's access to the singleton, implemented with pekko-raft or with Pekko Cluster. */
 interface Hosting {
 
-  /** What users on this node ask; the instance may be on any node. */
+  /** Returns this node's proxy for the singleton. */
   ActorRef<String> proxy();
 
-  /** How this node stands with the others. */
+  /** Returns this node's view of the cluster. */
   CompletionStage<Standing> standing();
 
-  /** Has another node lead the others in place of this one, where that can be chosen. */
+  /** Transfers the leadership to the given node, if the implementation supports that. */
   void handLeadershipTo(String node);
 
   /**
-   * @param complete true if all three nodes are there, as far as this one knows
-   * @param leads true if this node leads the others, where that says something
-   * @param term of the Raft group; 0 if there is none
+   * @param complete true if this node considers the cluster fully formed
+   * @param leads true if this node is the leader of the Raft group or the Cluster
+   * @param term the Raft term, or 0 without a Raft group
    */
   record Standing(boolean complete, boolean leads, long term) {}
 }

@@ -17,11 +17,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The actor that there must be only one of: answers {@link Question}s and, where there is a fenced
- * resource, uses that for each of them and reports every handler.
+ * The singleton actor, which answers {@link Question}s. If a fenced resource is configured, the actor accesses it for each question and reports the result.
  */
 final class Instance extends AbstractBehavior<String> {
-  /** What stops it in good order. */
+  /** The stop message. */
   static final String STOP = "stop";
 
   private static final AtomicInteger COUNT = new AtomicInteger();
@@ -46,12 +45,12 @@ final class Instance extends AbstractBehavior<String> {
     Report.say("started", name, token, System.nanoTime());
   }
 
-  /** Makes instances of one node. The behavior may be started many times. */
+  /** Creates the instances of one node. The behavior may be started many times. */
   record Factory(String node, String resourceAddress) {
 
     /**
-     * @param token asked at each start; rises from instance to instance
-     * @param holds whether the lease with that token is valid, as far as anybody can say here
+     * @param token called at each start; returns a greater value for each later instance
+     * @param holds tests whether this node considers the lease with a given token valid
      */
     Behavior<String> behavior(LongSupplier token, LongPredicate holds) {
       return Behaviors.setup(
@@ -76,13 +75,13 @@ final class Instance extends AbstractBehavior<String> {
   }
 
   private Behavior<String> onQuestion(String text) {
-    // First of all: this instant is what the rules about handlers are checked with.
+    // Read the clock first, because the safety checks use this as the handler's start time.
     long start = System.nanoTime();
     boolean held = holds.getAsBoolean();
     Question question = Question.parse(text);
     if (question.holdMillis() > 0) {
       Report.say("inside", name, question.id());
-      // Keeps the thread, as a handler does that waits for something.
+      // Block the thread, like a handler that waits for I/O.
       Waiting.letPassUntil(start + question.holdMillis() * 1_000_000L);
     }
     if (resource.exists()) {

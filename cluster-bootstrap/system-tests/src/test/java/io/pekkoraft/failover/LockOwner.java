@@ -10,12 +10,10 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A process without a member that wants locks, and writes to the resource of each as long as that
- * takes its token. It never asks whether it still has the lock, so each write is like that of a
- * process which has asked, and stood still before it wrote.
+ * A client process that acquires locks, and writes to each lock's resource until its token is refused. It never checks whether it still holds the lock, which simulates a process that freezes between that check and its write.
  *
  * <p>Arguments: its name, its own host, the time to live in milliseconds, the resource's address,
- * how many locks, and where the members are.
+ * the number of locks, and the members' addresses.
  */
 public final class LockOwner {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * What one node of three is told when it is started.
+ * The command-line arguments of a {@link SingletonNode}.
  *
- * @param node its id
- * @param members where each of the nodes is, as {@code host:port}, by id
- * @param data directory for what must survive its process
+ * @param node the node's id
+ * @param members the {@code host:port} of each node, by id
+ * @param data the data directory
  * @param resource address of the {@link FencedResourceServer}; empty if there is none
  */
 public record NodeArguments(

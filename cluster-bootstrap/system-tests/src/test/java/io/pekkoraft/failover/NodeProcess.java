@@ -8,13 +8,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link SingletonNode} as its starter sees it, through all the processes that it has been. What
- * is read from it is to be read under the {@link Board}'s lock, that is in its conditions, or when
- * the node has nothing more to say.
+ * The parent process's handle to a {@link SingletonNode}, valid across restarts of the node. Read its state only under the {@link Board}'s lock, or when the node sends no more reports.
  */
 public final class NodeProcess {
   private final NodeArguments arguments;
-  private final List<String> around;
+  private final List<String> wrapper;
   private final Path log;
   private final Board board;
   private final BiConsumer<NodeProcess, Report> others;
@@ -30,17 +28,17 @@ public final class NodeProcess {
   private String flushed = "";
 
   /**
-   * @param around see {@link ChildProcess#start}
-   * @param others told, under the board's lock, the reports that are not about the node's standing
+   * @param wrapper a command prefix; see {@link ChildProcess#start}
+   * @param others receives the reports that this class does not handle, under the board's lock
    */
   public NodeProcess(
       NodeArguments arguments,
-      List<String> around,
+      List<String> wrapper,
       Path log,
       Board board,
       BiConsumer<NodeProcess, Report> others) {
     this.arguments = arguments;
-    this.around = around;
+    this.wrapper = wrapper;
     this.log = log;
     this.board = board;
     this.others = others;
@@ -56,14 +54,14 @@ public final class NodeProcess {
         });
     child =
         ChildProcess.start(
-            around,
+            wrapper,
             SingletonNode.class,
             arguments.words(),
             log,
-            report -> board.change(() -> hear(report)));
+            report -> board.change(() -> onReport(report)));
   }
 
-  private void hear(Report report) {
+  private void onReport(Report report) {
     switch (report.kind()) {
       case "ready" -> ready = true;
       case "answered" -> {
@@ -85,7 +83,7 @@ public final class NodeProcess {
     return child != null;
   }
 
-  /** The present process. */
+  /** Returns the node's current process. */
   public ChildProcess child() {
     return Objects.requireNonNull(child, "not started");
   }
@@ -107,12 +105,12 @@ public final class NodeProcess {
     return instance.startsWith(id() + "/");
   }
 
-  /** Which instance answered this node's user last; empty if none did since it was forgotten. */
+  /** Returns the instance that last answered this node; empty after {@link #forgetAnswer}. */
   public String answeredBy() {
     return answeredBy;
   }
 
-  /** When that instance did so for the first time, as {@link System#nanoTime}. */
+  /** Returns the {@link System#nanoTime} of the first answer from {@link #answeredBy()}. */
   public long answeredNanos() {
     return answeredNanos;
   }
@@ -134,7 +132,7 @@ public final class NodeProcess {
     return leads;
   }
 
-  /** The highest that it has reported. */
+  /** Returns the highest term that the node has reported. */
   public long term() {
     return term;
   }

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Arguments of a program of the form {@code --name value}. */
+/** Command-line options of the form {@code --name value}. */
 public final class Options {
   private final String usage;
   private final Map<String, String> given = new LinkedHashMap<>();
@@ -15,9 +15,9 @@ public final class Options {
   }
 
   /**
-   * @param usage shown if something is wrong
+   * @param usage the text that is appended to error messages
    * @param known all names that may be given, without the dashes
-   * @throws IllegalArgumentException for people, if something else is given
+   * @throws IllegalArgumentException if an option is unknown or has no value
    */
   public static Options parse(String[] arguments, String usage, List<String> known) {
     Options options = new Options(usage);

@@ -16,7 +16,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** Pekko's own Cluster Singleton, with the split brain resolver that Pekko's docs recommend. */
 final class PekkoHosting implements Hosting {
-  /** What every application with Cluster Singleton has to choose. */
+  /** The downing provider, which every application with Cluster Singleton has to configure. */
   static final String SETTINGS =
       "pekko.cluster.downing-provider-class ="
           + " \"org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\"";
@@ -48,7 +48,7 @@ final class PekkoHosting implements Hosting {
             .formatted(node.host(node.node()), node.port(node.node()), seeds, SETTINGS));
   }
 
-  /** Instances have no token; the time of their start stands for it. */
+  /** Starts the singleton. Pekko has no tokens, so an instance uses its start time as its token. */
   static Hosting start(ActorSystem<?> system, NodeArguments node, Instance.Factory instances) {
     SingletonActor<String> singleton =
         SingletonActor.of(instances.behavior(System::nanoTime, token -> true), "shown")
@@ -62,7 +62,7 @@ final class PekkoHosting implements Hosting {
     return proxy;
   }
 
-  /** Who leads a Cluster follows from the addresses. */
+  /** Does nothing, because the order of addresses determines a Cluster's leader. */
   @Override
   public void handLeadershipTo(String node) {}
 

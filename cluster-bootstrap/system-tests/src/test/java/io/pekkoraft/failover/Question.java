@@ -3,16 +3,15 @@ package io.pekkoraft.failover;
 import java.util.List;
 
 /**
- * What a user asks the single instance. Crosses the network as text, which Pekko serializes without
- * any setting.
+ * A request to the singleton. It is sent as a string, which needs no serializer configuration.
  *
  * @param id unique over all users of a run, without spaces
- * @param holdMillis how long its handler stays inside
+ * @param holdMillis how long the handler blocks
  * @param replyTo path of the actor that waits for the {@link Answer}
  */
 record Question(String id, int holdMillis, String replyTo) {
 
-  /** The answer to a question: which instance gave it. */
+  /** The reply, which names the instance that handled the question. */
   record Answer(String question, String instance) {
     String text() {
       return question + " " + instance;

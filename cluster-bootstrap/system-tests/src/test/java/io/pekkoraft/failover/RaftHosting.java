@@ -75,7 +75,7 @@ final class RaftHosting implements Hosting {
 
   @Override
   public void handLeadershipTo(String node) {
-    // Who asks for it looks at the standing afterwards, and asks again.
+    // The result is ignored, because the caller checks the leader afterwards and retries.
     member().ifPresent(member -> member.transferLeadership(NodeId.of(node), TRANSFER_TIMEOUT));
   }
 

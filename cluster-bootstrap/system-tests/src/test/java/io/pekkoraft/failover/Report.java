@@ -4,27 +4,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One line that a child process tells its starter on standard output, among those it writes for
- * people. Times in it are {@link System#nanoTime}, which all processes of a Linux machine share
- * (CLOCK_MONOTONIC), across network namespaces and while some of them are stopped.
+ * A machine-readable line that a child process prints for its parent, among its log output. Times are {@link System#nanoTime} values. On Linux all processes share that clock (CLOCK_MONOTONIC), even if they are suspended or in different network namespaces.
  *
- * @param kind what it is about
- * @param fields without spaces
+ * @param kind the type of the report
+ * @param fields the values, which must not contain spaces
  */
 public record Report(String kind, List<String> fields) {
   private static final String MARK = "@";
 
-  /** Says it to the process that started this one. Safe to use from any thread. */
+  /** Prints a report for the parent process. Safe to use from any thread. */
   public static void say(String kind, Object... fields) {
     StringBuilder line = new StringBuilder(MARK).append(' ').append(kind);
     for (Object field : fields) {
       line.append(' ').append(field);
     }
-    // One call: lines of several threads do not mix.
+    // A single call keeps the lines of different threads from interleaving.
     System.out.println(line);
   }
 
-  /** Empty if the line is for people. */
+  /** Returns an empty result if the line is not a report. */
   static Optional<Report> parse(String line) {
     List<String> words = List.of(line.split(" ", -1));
     return words.size() < 2 || !words.get(0).equals(MARK)

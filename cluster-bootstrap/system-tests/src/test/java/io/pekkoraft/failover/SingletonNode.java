@@ -12,16 +12,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One of three nodes that have a single {@link Instance} among them, with a {@link User} of it. A
- * process of its own, which does what its input says:
+ * One of three processes that share a singleton {@link Instance}. Each process has a {@link User} that sends questions to the singleton. The process reads these commands from standard input:
  *
  * <ul>
- *   <li>{@code ask MILLIS}: its user asks at this pace, 0 ends that
- *   <li>{@code burst COUNT}: its user asks that many questions at once
- *   <li>{@code hold MILLIS}: its user asks one question whose handler stays inside for so long
+ *   <li>{@code ask MILLIS}: sends questions at this interval; 0 stops them
+ *   <li>{@code burst COUNT}: sends that many questions at once
+ *   <li>{@code hold MILLIS}: sends one question whose handler blocks for that time
  *   <li>{@code look}: reports {@code answered} at the next answer, from any instance
  *   <li>{@code standing ID}: reports {@code standing} with ID, complete, leads, term
- *   <li>{@code lead ID}: this node, if it leads the others, has that one lead them
+ *   <li>{@code lead ID}: transfers the leadership to node ID, if this node is the leader
  *   <li>{@code flush ID}: reports {@code flushed} with ID
  * </ul>
  */
@@ -59,11 +58,11 @@ public final class SingletonNode {
     Hosting hosting = variant.start(system, arguments, instances);
     User user = new User(system, hosting.proxy(), arguments.node());
     SingletonNode node = new SingletonNode(hosting, user);
-    endWithInput(line -> node.obey(List.of(line.split(" ", -1))));
+    endWithInput(line -> node.execute(List.of(line.split(" ", -1))));
     Report.say("ready");
   }
 
-  /** Gives each line of standard input to the consumer; when there is no more, ends the process. */
+  /** Passes each line of standard input to the consumer, and halts the JVM at the end of input. */
   public static void endWithInput(Consumer<String> lines) {
     Thread thread =
         new Thread(
@@ -72,7 +71,7 @@ public final class SingletonNode {
                   new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
                 input.lines().forEach(lines);
               } catch (IOException ended) {
-                // As if it had ended.
+                // A read error is treated like the end of input.
               }
               Runtime.getRuntime().halt(0);
             },
@@ -81,7 +80,7 @@ public final class SingletonNode {
     thread.start();
   }
 
-  private void obey(List<String> words) {
+  private void execute(List<String> words) {
     String argument = words.get(words.size() - 1);
     switch (words.get(0)) {
       case "ask" -> user.askEvery(Integer.parseInt(argument));

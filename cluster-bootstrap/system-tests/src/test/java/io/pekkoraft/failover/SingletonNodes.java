@@ -13,25 +13,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Three nodes that have one instance among them, as their starter sees them. */
+/** Starts and controls three {@link SingletonNode} processes. */
 public final class SingletonNodes implements AutoCloseable {
   public static final List<String> IDS = List.of("a", "b", "c");
-  private static final Duration AGAIN = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /** Twice the time in which a leader that was handed the leadership is like any other. */
+  /** Twice the time that a new leader needs to reach its steady state after a transfer. */
   private static final Duration AFTER_TRANSFER = Duration.ofSeconds(1);
 
-  private static final Duration END_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(20);
 
   private final Board board;
   private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
   private long asked;
 
   /**
-   * Starts nothing yet.
+   * Creates the handles without starting the processes.
    *
-   * @param members where the nodes are, as {@code host:port}, by {@link #IDS}
-   * @param around what each process is started by, by id; see {@link ChildProcess#start}
+   * @param members the {@code host:port} of each node in {@link #IDS}
+   * @param wrappers the command prefix of each node, by id; see {@link ChildProcess#start}
    * @param directory for the nodes' data and logs
    * @param resource as in {@link NodeArguments}
    * @param others as in {@link NodeProcess}
@@ -39,7 +39,7 @@ public final class SingletonNodes implements AutoCloseable {
   public SingletonNodes(
       Variant variant,
       Map<String, String> members,
-      Map<String, List<String>> around,
+      Map<String, List<String>> wrappers,
       Path directory,
       String resource,
       Board board,
@@ -49,12 +49,12 @@ public final class SingletonNodes implements AutoCloseable {
       NodeArguments arguments =
           new NodeArguments(variant, id, members, directory.resolve(id).toString(), resource);
       Path log = directory.resolve(id + ".log");
-      List<String> starter = around.getOrDefault(id, List.of());
+      List<String> starter = wrappers.getOrDefault(id, List.of());
       nodes.put(id, new NodeProcess(arguments, starter, log, board, others));
     }
   }
 
-  /** Addresses for all nodes on the loopback interface, at ports that were free. */
+  /** Returns a loopback address with a free port for each node. */
   public static Map<String, String> loopback() throws IOException {
     Map<String, String> members = new LinkedHashMap<>();
     for (String id : IDS) {
@@ -71,7 +71,7 @@ public final class SingletonNodes implements AutoCloseable {
     return Objects.requireNonNull(nodes.get(id), id);
   }
 
-  /** The one that runs, or ran, the instance of this name. */
+  /** Returns the node that runs, or ran, the named instance. */
   public NodeProcess hostOf(String instance) {
     return all().stream().filter(node -> node.hosts(instance)).findFirst().orElseThrow();
   }
@@ -85,17 +85,17 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /**
-   * Waits until all three nodes are there and all three users are answered by the same instance.
+   * Waits until the cluster is complete and the same instance answers all three nodes.
    *
-   * @return the instance; empty if that is not so within the time
+   * @return the instance's name, or empty after the timeout
    */
-  public Optional<String> awaitSettled(Duration patience) {
-    long end = System.nanoTime() + patience.toNanos();
+  public Optional<String> awaitSettled(Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     return Waiting.find(
-        Waiting.await("one instance").atMost(patience).pollInterval(AGAIN),
+        Waiting.await("one instance").atMost(timeout).pollInterval(POLL_INTERVAL),
         () -> {
           Optional<String> instance = look(remaining(end));
-          // Twice, as the first answers may be of an instance that was about to stop.
+          // Check twice, because the first answers may come from an instance that is stopping.
           return instance.isPresent() && instance.equals(look(remaining(end)))
               ? instance
               : Optional.empty();
@@ -106,18 +106,18 @@ public final class SingletonNodes implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
   }
 
-  private Optional<String> look(Duration patience) throws InterruptedException {
+  private Optional<String> look(Duration timeout) throws InterruptedException {
     asked++;
     String id = Long.toString(asked);
     board.change(() -> all().forEach(NodeProcess::forgetAnswer));
     tellAll("look");
     tellAll("standing " + id);
     List<String> instances = new ArrayList<>();
-    board.await(() -> answered(id, instances), patience);
+    board.await(() -> answered(id, instances), timeout);
     return instances.size() == 1 ? Optional.of(instances.get(0)) : Optional.empty();
   }
 
-  /** True once all have answered; then tells which instances they are answered by. */
+  /** Returns whether all nodes have reported. If the cluster is complete, adds their instances to the list. */
   private boolean answered(String id, List<String> instances) {
     if (!all().stream().allMatch(n -> n.standingId().equals(id) && !n.answeredBy().isEmpty())) {
       return false;
@@ -129,10 +129,9 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /**
-   * Has the instance's node lead the others, or not, where that can be chosen; then waits as {@link
-   * #awaitSettled} does. It can fail: the host's {@link NodeProcess#leads} says what came of it.
+   * Tries to move the leadership to the instance's node if {@code host} is true, and otherwise away from it. Then waits like {@link #awaitSettled}. The transfer can fail, so check {@link NodeProcess#leads} afterwards.
    */
-  public Optional<String> arrangeLeader(String instance, boolean host, Duration patience)
+  public Optional<String> arrangeLeader(String instance, boolean host, Duration timeout)
       throws InterruptedException {
     NodeProcess there = hostOf(instance);
     if (there.leads() == host) {
@@ -141,45 +140,45 @@ public final class SingletonNodes implements AutoCloseable {
     NodeProcess next = host ? there : othersThan(there).get(0);
     all().stream().filter(NodeProcess::leads).forEach(node -> node.tell("lead " + next.id()));
     Waiting.letPass(AFTER_TRANSFER);
-    return awaitSettled(patience);
+    return awaitSettled(timeout);
   }
 
-  /** Waits until everything is heard that the nodes have reported until now. */
-  public boolean awaitFlushed(Duration patience) throws InterruptedException {
+  /** Waits until all reports that the nodes have printed so far have been processed. */
+  public boolean awaitFlushed(Duration timeout) throws InterruptedException {
     asked++;
     String id = Long.toString(asked);
     tellAll("flush " + id);
-    return board.await(() -> all().stream().allMatch(node -> node.flushed().equals(id)), patience);
+    return board.await(() -> all().stream().allMatch(node -> node.flushed().equals(id)), timeout);
   }
 
-  /** Starts all, each asking at this pace once it is there. */
-  public void start(int askEveryMillis, Duration patience)
+  /** Starts all nodes, and tells them to send questions at the given interval. */
+  public void start(int askEveryMillis, Duration timeout)
       throws IOException, InterruptedException {
     for (NodeProcess node : all()) {
       node.start();
     }
     for (NodeProcess node : all()) {
-      awaitReady(node, patience);
+      awaitReady(node, timeout);
       node.tell("ask " + askEveryMillis);
     }
   }
 
-  /** Starts one again whose process has ended. */
-  public void startAgain(NodeProcess node, int askEveryMillis, Duration patience)
+  /** Waits for the node's process to exit, and restarts it. */
+  public void startAgain(NodeProcess node, int askEveryMillis, Duration timeout)
       throws IOException, InterruptedException {
-    node.child().awaitEnd(END_PATIENCE);
+    node.child().awaitEnd(EXIT_TIMEOUT);
     node.start();
-    awaitReady(node, patience);
+    awaitReady(node, timeout);
     node.tell("ask " + askEveryMillis);
   }
 
-  private void awaitReady(NodeProcess node, Duration patience) throws InterruptedException {
-    if (!board.await(() -> node.ready() || !node.child().isAlive(), patience) || !node.ready()) {
+  private void awaitReady(NodeProcess node, Duration timeout) throws InterruptedException {
+    if (!board.await(() -> node.ready() || !node.child().isAlive(), timeout) || !node.ready()) {
       throw new IllegalStateException("node " + node.id() + " did not start: its log says why");
     }
   }
 
-  /** Ends all processes; returns when they have. */
+  /** Kills all processes and waits for them to exit. */
   @Override
   public void close() {
     for (NodeProcess node : all()) {

@@ -13,9 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the single instance through the proxy of its node, and reports {@code answered} whenever
- * another instance than before answers. Asks from a thread of its own: Pekko's timers are no finer
- * than 10 ms.
+ * Sends questions to the singleton through this node's proxy, and reports {@code answered} whenever a different instance answers. It uses its own thread, because Pekko's timers have a resolution of 10 ms.
  */
 final class User {
   private final ActorRef<String> proxy;
@@ -53,7 +51,7 @@ final class User {
         });
   }
 
-  /** From now on asks at this pace; 0: no more. */
+  /** Sends questions at this interval from now on; 0 stops them. */
   synchronized void askEvery(int millis) {
     if (asking != null) {
       asking.cancel(false);
@@ -64,7 +62,7 @@ final class User {
     }
   }
 
-  /** Reports the next answer also if the same instance gives it. */
+  /** Reports the next answer even if it comes from the same instance. */
   void look() {
     lastAnsweredBy = "";
   }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The ways to have a single instance that are shown beside each other. */
+/** The singleton implementations and settings that are compared. */
 public enum Variant {
   RAFT("RaftSingleton, defaults", ""),
   PEKKO("Cluster Singleton, defaults", ""),
@@ -17,7 +17,7 @@ public enum Variant {
       """
       pekko.cluster.split-brain-resolver.stable-after = 5 s
       """),
-  /** Far below what Pekko recommends, so that a frozen node is soon replaced. */
+  /** Uses far shorter timeouts than Pekko recommends, so that a frozen node is soon replaced. */
   PEKKO_HASTY(
       "Cluster Singleton, hasty",
       """
@@ -33,7 +33,7 @@ public enum Variant {
     this.settings = settings;
   }
 
-  /** By the name that people give it: {@code pekko-tuned}. */
+  /** Returns the variant with this command-line name, such as {@code pekko-tuned}. */
   public static Variant of(String id) {
     return Arrays.stream(values())
         .filter(variant -> variant.id().equals(id))
@@ -55,12 +55,11 @@ public enum Variant {
     return name().startsWith("RAFT");
   }
 
-  /** For people. */
   public String label() {
     return label;
   }
 
-  /** What is set besides addresses, for people. */
+  /** Describes the non-default settings other than addresses. */
   public String settings() {
     String own = settings.strip().replace("\n", "; ");
     String common = isRaft() ? "" : PekkoHosting.SETTINGS;

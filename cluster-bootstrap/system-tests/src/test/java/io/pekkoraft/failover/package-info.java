@@ -1,8 +1,5 @@
 /**
- * Programs that show, with real processes, how soon and how safely a single instance comes back:
- * {@code compare.CompareFailover} and {@code torture.TortureSingleton}; {@code docs/performance.md}
- * says how to run them. What they share is here; start at {@link SingletonNode}, which is one node,
- * and {@link SingletonNodes}, which is how the programs see three of them.
+ * Shared code of {@code compare.CompareFailover} and {@code torture.TortureSingleton}, which check the speed and safety of singleton failover with real processes. {@code docs/performance.md} explains how to run them. {@link SingletonNode} is one process, and {@link SingletonNodes} controls three of them.
  */
 @NullMarked
 package io.pekkoraft.failover;

@@ -20,28 +20,26 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each process is a node of a Cluster, with the real arbiter, agent and gate, and an actor behind
- * that gate. A node that ends starts again in the same process, so that the operations of the run
- * keep their processes. In some runs, one node leaves while its singleton is busy.
+ * Runs a Cluster node in each process, with the real arbiter, agent and gate, and one gated actor. A node that ends restarts in the same process, so that the run's other operations are not disturbed. In some runs, one node leaves while its singleton is busy.
  */
 final class DowningWorkload implements Workload {
   static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
   static final String CONFIG =
       "downing { mode = grant-only, stop-after = 3 s, heal-within = 3 s }\n";
 
-  /** This is longer than the short wait, and shorter than the removal margin on any clock. */
+  /** Longer than the wait for an idle leaving node, and shorter than the removal margin despite clock drift. */
   private static final long BUSY_NANOS = 2_400_000_000L;
 
   private final Run run;
 
-  /** The nodes that have not ended, or whose process has ended instead. */
+  /** The nodes that have not ended by themselves, including those whose process has died. */
   private final Map<ClusterNode, Instance> instances = new LinkedHashMap<>();
 
   private final Set<ClusterNode> haveRun = new HashSet<>();
   private final Set<ClusterNode> expelled = new HashSet<>();
   private long lastUid;
 
-  /** Counts the ticks of running nodes down to the one in which a node leaves. */
+  /** The number of ticks of running nodes that remain until a node leaves. */
   private long ticksUntilLeave;
 
   private @Nullable Instance leaver;
@@ -130,7 +128,7 @@ final class DowningWorkload implements Workload {
         && run.now() - leftNanos < BUSY_NANOS;
   }
 
-  /** The manual has the operator correct the seed nodes of such a node, and restart it. */
+  /** Returns whether the node is in a separate Cluster. An operator would fix its seed nodes and restart it. */
   private boolean isInSecondCluster(Instance own) {
     return own.is(State.WAITING)
         && alive().stream().anyMatch(one -> one.is(State.RUNNING))

@@ -11,9 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The instance of {@link SingletonWorkload}. Its process sends it numbered jobs, and a burst of
- * them in its first pause. Each job restarts a timer and switches a receive timeout, so both are
- * out of date after a pause. Some instances need five seconds to stop at a shutdown.
+ * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, with a burst during the first pause. Each job restarts a timer and toggles a receive timeout, so stale timer messages are queued after a pause. Some instances need five seconds to stop at a shutdown.
  */
 final class SingletonInstance {
   static final String STOP = "stop";
@@ -43,7 +41,7 @@ final class SingletonInstance {
   private boolean isStopped;
 
   /** True from the stop message until the instance has finished, or has been without a lease. */
-  private boolean isOwedTime;
+  private boolean isFinishing;
 
   private SingletonInstance(
       Run run,
@@ -59,7 +57,7 @@ final class SingletonInstance {
   }
 
   /**
-   * @param onRequest gets the number in each message of a proxy
+   * @param onRequest receives the number in each message that arrives through a proxy
    */
   static Behavior<String> create(
       Run run, AppProcess process, BooleanSupplier hasLease, IntConsumer onRequest) {
@@ -82,7 +80,7 @@ final class SingletonInstance {
         .onMessage(
             Finished.class,
             finished -> {
-              isOwedTime = false;
+              isFinishing = false;
               return Behaviors.stopped();
             })
         .onMessage(
@@ -104,7 +102,7 @@ final class SingletonInstance {
       self.tell(new Job(sent++));
     }
     hasPaused |= isPaused;
-    isOwedTime &= !isPaused;
+    isFinishing &= !isPaused;
     process.finishAfter(JOB_EVERY_MILLIS, () -> sendJobs(self));
   }
 
@@ -132,7 +130,7 @@ final class SingletonInstance {
     if (process.isAlive() || handled % 2 == 0) {
       return Behaviors.stopped();
     }
-    isOwedTime = true;
+    isFinishing = true;
     timers.startSingleTimer(new Finished(), Duration.ofSeconds(5));
     return Behaviors.same();
   }
@@ -140,7 +138,7 @@ final class SingletonInstance {
   private Behavior<Object> onStopped() {
     isStopped = true;
     run.require(
-        !isOwedTime || !hasLease.getAsBoolean(),
+        !isFinishing || !hasLease.getAsBoolean(),
         Invariant.SINGLETON_FINISHES,
         () -> "the singleton at " + process.node + " was stopped before it had finished");
     return Behaviors.same();

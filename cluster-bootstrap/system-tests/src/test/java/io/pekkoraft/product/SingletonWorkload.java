@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** A singleton of which one instance acts at a time, and which every process has to reach. */
+/** Checks that a singleton has one active instance at a time, and that every process reaches it. */
 final class SingletonWorkload implements Workload {
   private static final String NAME = "singleton";
 
   private final Instances instances = Instances.of(NAME);
   private final Run run;
 
-  /** A message is the number of what is done here when it arrives. */
+  /** The action to run when each message arrives. A message is an index into this list. */
   private final List<Runnable> arrivals = new ArrayList<>();
 
   SingletonWorkload(Run run) {
@@ -56,8 +56,7 @@ final class SingletonWorkload implements Workload {
   }
 
   /**
-   * A group that was restored or formed again takes its tokens from the time of day. With wrong
-   * clocks they may go back, as the manual says, so each era then counts three hours more.
+   * Returns a token that is comparable across restores. A group that was restored or formed again derives its tokens from the wall clock, so wrong clocks can make them decrease. In such runs, adding three hours per era restores the order.
    */
   private long ordered(long token) {
     long hours = EntityWorkload.setsClocksWrong(run) ? 3L * run.journal.era() : 0;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three simulated processes, of which only {@code a} has a member. The test places the instances as
- * Sharding would. Their mailboxes are not gated, so a replaced instance does all that it can.
+ * Sharding would. Their mailboxes are not gated, so a replaced instance keeps running.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -142,7 +142,7 @@ class FencedActorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_projection_that_wakes_up_beside_its_successor_commits_twice_only_without_the_fence(
+  void a_replaced_projection_that_resumes_commits_duplicates_only_without_fencing(
       boolean isFenced) {
     start("include classpath(\"pekko-raft-journal.conf\")\n" + SalesDatabase.SETTINGS);
     startNodeLeases();
@@ -257,7 +257,7 @@ class FencedActorTest {
   }
 
   @Test
-  void actors_that_start_together_share_their_draws_and_leave_no_name_behind() {
+  void actors_that_start_together_share_token_requests_and_the_lease_is_released() {
     start("");
     for (int i = 0; i < 500; i++) {
       spawn("b", system -> recordingItsToken());

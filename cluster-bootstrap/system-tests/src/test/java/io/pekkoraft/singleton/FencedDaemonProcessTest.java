@@ -35,7 +35,7 @@ class FencedDaemonProcessTest {
   @TempDir Path directory;
 
   @Test
-  void a_transaction_that_goes_on_after_its_successor_has_read_the_offset_does_not_commit() {
+  void a_transaction_that_resumes_after_the_successor_has_read_the_offset_does_not_commit() {
     try (SalesDatabase database = new SalesDatabase()) {
       ActorSystem<Void> system = startNode();
       try {
@@ -90,8 +90,7 @@ class FencedDaemonProcessTest {
   }
 
   /**
-   * The second sale has stored its offset, and goes on when another transaction stores one. At the
-   * first sale, the two new offset rows would conflict even without a fence.
+   * Blocks the second sale's transaction after it has stored its offset, until another transaction stores an offset. The first sale would prove nothing, because two inserts of the offset row conflict even without fencing.
    */
   private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(

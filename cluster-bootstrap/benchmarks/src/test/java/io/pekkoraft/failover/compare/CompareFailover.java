@@ -14,11 +14,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/**
- * Shows in one table how long there is no instance after {@code kill -9} and after SIGTERM of the
- * process that ran it, for each {@link Variant}: three JVMs on this machine, asked every few
- * milliseconds.
- */
+/** Prints how long a singleton is unavailable after {@code kill -9} or SIGTERM of its host, for each {@link Variant}. Three JVMs run on this machine, and each sends a request every few milliseconds. */
 public final class CompareFailover {
   private static final String USAGE =
       """

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Ends the process that runs the instance, again and again, and measures until it is back. */
+/** Repeatedly ends the process that hosts the singleton, and measures each failover. */
 final class Failovers {
   static final int ASK_EVERY_MILLIS = 5;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int TRANSFERS = 3;
   private static final int MAX_PAUSE_MILLIS = 1000;
 
@@ -32,7 +32,7 @@ final class Failovers {
   private final Samples terminated = new Samples();
 
   /**
-   * @param log told how each round went
+   * @param log receives one line with the result of each round
    */
   Failovers(Variant variant, Path directory, SplittableRandom random, Consumer<String> log) {
     this.variant = variant;
@@ -53,7 +53,7 @@ final class Failovers {
             (node, report) -> {})) {
       Thread atEnd = new Thread(nodes::close, "close");
       Runtime.getRuntime().addShutdownHook(atEnd);
-      nodes.start(ASK_EVERY_MILLIS, PATIENCE);
+      nodes.start(ASK_EVERY_MILLIS, TIMEOUT);
       for (int i = 1; i <= kills; i++) {
         round(nodes, true, i);
       }
@@ -66,9 +66,9 @@ final class Failovers {
 
   private void round(SingletonNodes nodes, boolean kill, int number)
       throws IOException, InterruptedException {
-    // The slower case and the quicker one in turn, where that can be chosen.
+    // With Raft, the host is also the leader in every other round, which is the slower case.
     String instance = settled(nodes, number % 2 == 1);
-    // So that signals do not come in step with any heartbeat.
+    // A random delay keeps the signals from synchronizing with the heartbeats.
     Waiting.letPass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
     NodeProcess victim = nodes.hostOf(instance);
     boolean led = victim.leads();
@@ -79,9 +79,9 @@ final class Failovers {
     } else {
       victim.child().terminate();
     }
-    if (!board.await(() -> survivors.stream().allMatch(s -> another(s, instance)), PATIENCE)) {
+    if (!board.await(() -> survivors.stream().allMatch(s -> another(s, instance)), TIMEOUT)) {
       throw new IllegalStateException(
-          "no other instance within " + PATIENCE + ": see " + directory);
+          "no other instance within " + TIMEOUT + ": see " + directory);
     }
     long took =
         survivors.stream().mapToLong(NodeProcess::answeredNanos).max().orElseThrow() - signalled;
@@ -93,18 +93,18 @@ final class Failovers {
         "%s, %s %d: %s ms"
             .formatted(
                 variant.label(), kill ? "kill -9" : "SIGTERM", number, Samples.millis(took)));
-    nodes.startAgain(victim, ASK_EVERY_MILLIS, PATIENCE);
+    nodes.startAgain(victim, ASK_EVERY_MILLIS, TIMEOUT);
   }
 
   private String settled(SingletonNodes nodes, boolean leads) throws InterruptedException {
-    Optional<String> instance = nodes.awaitSettled(PATIENCE);
+    Optional<String> instance = nodes.awaitSettled(TIMEOUT);
     for (int i = 0; variant.isRaft() && instance.isPresent() && i < TRANSFERS; i++) {
-      instance = nodes.arrangeLeader(instance.get(), leads, PATIENCE);
+      instance = nodes.arrangeLeader(instance.get(), leads, TIMEOUT);
     }
     return instance.orElseThrow(
         () ->
             new IllegalStateException(
-                "the nodes did not come together within " + PATIENCE + ": see " + directory));
+                "the nodes did not come together within " + TIMEOUT + ": see " + directory));
   }
 
   private static boolean another(NodeProcess survivor, String than) {
@@ -115,22 +115,22 @@ final class Failovers {
     return variant;
   }
 
-  /** From {@code kill -9} until both users that survived were answered by another instance. */
+  /** Returns the times from {@code kill -9} until a new instance has answered both survivors. */
   Samples killed() {
     return killed;
   }
 
-  /** Those of {@link #killed} where the process also led the others. */
+  /** Returns the samples of {@link #killed} in which the host was also the leader. */
   Samples killedLeading() {
     return killedLeading;
   }
 
-  /** The others of {@link #killed}. */
+  /** Returns the samples of {@link #killed} in which the host was not the leader. */
   Samples killedFollowing() {
     return killedFollowing;
   }
 
-  /** The same from SIGTERM, after which a process may end in good order. */
+  /** Returns the failover times after SIGTERM, which allows a graceful shutdown. */
   Samples terminated() {
     return terminated;
   }

@@ -22,7 +22,7 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * Measures the time of a message through our singleton's proxy and through Pekko's, in short turns.
+ * Measures the time per message through our singleton's proxy and Pekko's, alternating between them.
  * Two Cluster nodes run in this JVM, and the first hosts both instances.
  */
 final class MessageCost {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Durations that were measured one by one. */
+/** A list of measured durations. */
 public final class Samples {
   private final List<Long> nanos = new ArrayList<>();
 
@@ -17,7 +17,7 @@ public final class Samples {
   }
 
   /**
-   * The smallest duration that at least this part of all does not exceed (nearest rank).
+   * Returns a quantile of the durations, by the nearest-rank method.
    *
    * @param part above 0, at most 1
    */
@@ -26,7 +26,7 @@ public final class Samples {
     return sorted.get((int) Math.ceil(part * sorted.size()) - 1);
   }
 
-  /** Count, median, p99, least and most, in columns of fixed width. */
+  /** Returns count, median, p99, minimum and maximum, in columns of fixed width. */
   public String columns() {
     if (nanos.isEmpty()) {
       return String.format(Locale.ROOT, "%6d%10s%10s%10s%10s", 0, "-", "-", "-", "-");

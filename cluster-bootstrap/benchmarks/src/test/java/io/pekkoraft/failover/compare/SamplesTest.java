@@ -19,7 +19,7 @@ class SamplesTest {
   }
 
   @Test
-  void of_few_samples_the_99th_percentile_is_the_worst() {
+  void the_99th_percentile_of_few_samples_is_the_maximum() {
     Samples samples = new Samples();
     samples.add(7);
     samples.add(5);

@@ -1,4 +1,4 @@
-/** How long there is no instance after its node died or was told to stop. */
+/** Measures how long a singleton is unavailable after its host crashes or shuts down. */
 @NullMarked
 package io.pekkoraft.failover.compare;
 

@@ -17,10 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Shows how long persistent entities and projections are away after a failure, for each {@link
- * Downing}. The failure is {@code kill -9}, or the silence of a process that stays frozen.
- */
+/** Prints how long persistent entities and projections are unavailable after a failure, for each {@link Downing}. The failure is {@code kill -9}, or a process that stays frozen. */
 public final class CompareSharding {
   private static final String USAGE =
       """
@@ -112,7 +109,7 @@ public final class CompareSharding {
     variants.forEach(downing -> System.out.printf("%n%s:%n%s", downing.id(), downing.settings));
   }
 
-  /** Returns what finally ends the process. */
+  /** Kills or freezes the process, and returns the action that cleans it up. */
   private Runnable fail(ChildProcess process) {
     if (!isSilent) {
       process.kill();

@@ -95,7 +95,7 @@ interface DeliveryContract {
   }
 
   @Test
-  default void supervision_applies_and_an_instance_that_has_stopped_stays_away() {
+  default void supervision_applies_and_a_stopped_instance_is_not_restarted() {
     SideBySide all = threeNodes();
     all.each(
         c -> {
@@ -139,7 +139,7 @@ interface DeliveryContract {
     all.each(c -> c.singleton("props").tell(c.oldest(), "b"));
 
     all.same("props", "start hold a blocking? true b");
-    // The proxies of Pekko look for the instance, so they would have used places in its mailbox.
+    // The other proxies start last, because Pekko's identify messages would fill the mailbox.
     all.each(c -> c.running().forEach(c.singleton("props")::init));
   }
 

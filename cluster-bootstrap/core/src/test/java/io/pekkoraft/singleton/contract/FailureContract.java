@@ -35,7 +35,7 @@ interface FailureContract {
   }
 
   @Test
-  default void only_ours_leaves_a_host_that_is_cut_off_for_a_few_seconds() {
+  default void only_the_raft_singleton_moves_when_its_host_is_cut_off_for_a_few_seconds() {
     SideBySide all = threeNodes();
     all.each(c -> c.host("cut"));
     all.each(c -> c.link(c.oldest(), false));
@@ -95,7 +95,7 @@ interface FailureContract {
   /** This test runs last, because it ends all nodes. */
   @Test
   @Order(Integer.MAX_VALUE)
-  default void without_a_majority_ours_gets_no_stop_message() {
+  default void without_a_majority_the_raft_singleton_gets_no_stop_message() {
     SideBySide all = threeNodes();
     all.each(
         c -> {

@@ -99,7 +99,7 @@ final class FormCluster {
                 node < voters ? "n" + node : "",
                 node < voters ? directory.resolve(form + "-" + node) : "",
                 members);
-    // These names have underscores, with which a local actor path is no valid URI.
+    // The system names contain underscores, so local actor paths are not valid URIs.
     ActorSystem<Void> system = form.start(form.name(), SETTINGS + own + settings);
     systems.remove(node);
     systems.put(node, system);
@@ -188,7 +188,7 @@ final class FormCluster {
     awaitEnd(system);
   }
 
-  /** Ends a node so that the others hear nothing of it. */
+  /** Cuts a node off and terminates it, so that the other nodes get no notice. */
   void crash(ActorSystem<?> system) {
     link(system, false);
     system.terminate();

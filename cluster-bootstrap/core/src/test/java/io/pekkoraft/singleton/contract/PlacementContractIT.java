@@ -44,7 +44,7 @@ class PlacementContractIT {
 
   @Test
   @Order(1)
-  void ours_is_placed_by_the_group_and_pekkos_by_the_cluster() {
+  void the_group_places_the_raft_singleton_and_the_cluster_places_pekkos_singleton() {
     List<String> names = List.of("first", "second", "third");
     Function<FormCluster, Integer> starts =
         c -> names.stream().mapToInt(name -> c.singleton(name).instances()).sum();
@@ -78,7 +78,7 @@ class PlacementContractIT {
 
   @Test
   @Order(2)
-  void only_pekkos_waits_for_a_chosen_lease_and_stops_at_its_loss() {
+  void only_pekkos_singleton_waits_for_a_configured_lease_and_stops_when_it_is_lost() {
     LeaseUsageSettings lease =
         new LeaseUsageSettings("scripted-lease", FiniteDuration.apply(100, TimeUnit.MILLISECONDS));
     all.each(
@@ -111,7 +111,7 @@ class PlacementContractIT {
 
   @Test
   @Order(3)
-  void ours_has_one_instance_in_all_data_centers() {
+  void the_raft_singleton_has_one_instance_across_all_data_centers() {
     all.each(
         c -> {
           c.join(c.oldest());

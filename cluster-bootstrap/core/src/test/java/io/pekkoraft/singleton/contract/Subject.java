@@ -161,7 +161,7 @@ final class Subject {
       return this;
     }
 
-    /** The timer and the watch fire behind the messages that were sent during the hold. */
+    /** Blocks, and then starts a timer and a watch whose messages queue up after the waiting ones. */
     private void holdAndArm() {
       released.join();
       ActorRef<String> child = getContext().spawnAnonymous(Behaviors.empty());

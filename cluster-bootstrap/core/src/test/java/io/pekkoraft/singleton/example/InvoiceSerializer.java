@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** The application's own: messages to a singleton travel as all its other messages do. */
+/** The application's serializer. Messages to a singleton are serialized like any others. */
 public final class InvoiceSerializer extends SerializerWithStringManifest {
   private static final String NEXT = "next";
   private static final String ISSUED = "issued";

@@ -1,8 +1,7 @@
 package io.pekkoraft.singleton.example;
 
 /**
- * Stands for a table of one row in a database that all nodes use: {@code invoice(last_number,
- * token)}.
+ * Simulates a one-row table {@code invoice(last_number, token)} in a database that all nodes use.
  */
 public final class InvoiceTable {
   private long lastNumber;
@@ -21,19 +20,18 @@ public final class InvoiceTable {
   }
 
   /**
-   * {@code UPDATE invoice SET last_number = last_number + 1, token = :token WHERE token <= :token};
-   * no row changed: somebody else has taken over.
+   * Simulates {@code UPDATE invoice SET last_number = last_number + 1, token = :token WHERE token <= :token}. Throws if no row matches, which means that another instance has taken over.
    */
-  public synchronized long next(long tokenOfAsker) {
+  public synchronized long next(long callerToken) {
     if (unavailable) {
       unavailable = false;
       throw new IllegalStateException("the database is not available");
     }
-    if (token > tokenOfAsker) {
+    if (token > callerToken) {
       throw new IllegalStateException(
-          "token " + tokenOfAsker + " is over: the table has seen " + token);
+          "token " + callerToken + " is over: the table has seen " + token);
     }
-    token = tokenOfAsker;
+    token = callerToken;
     return next();
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The difference that the documentation shows is the one between the two files. */
+/** Checks that the diff in {@code docs/singleton.md} matches the two example files. */
 class ShownDiffTest {
   private static final Path HERE = Path.of("src/test/java/io/pekkoraft/singleton/example");
 
@@ -32,7 +32,7 @@ class ShownDiffTest {
     return rest.subList(0, rest.indexOf("```"));
   }
 
-  /** The lines of one that the other has not, but for the classes' names and comments. */
+  /** Returns the lines that only the first file has, ignoring class names and comments. */
   private static List<String> code(List<String> one, List<String> other) {
     return one.stream()
         .filter(line -> !other.contains(line))

@@ -52,7 +52,7 @@ class SimulatedInvoicesTest {
   // docs: end
 
   @ApplicationTest(seeds = 2)
-  void one_instance_is_left_when_nothing_is_wrong_any_more(ApplicationCluster cluster) {
+  void one_instance_remains_after_all_faults_have_healed(ApplicationCluster cluster) {
     cluster.await("an instance", Duration.ofSeconds(10), () -> instances.alive() == 1);
     cluster.isolate(instances.processes().get(0));
     cluster.await("the next", Duration.ofSeconds(2), () -> instances.alive() == 2);

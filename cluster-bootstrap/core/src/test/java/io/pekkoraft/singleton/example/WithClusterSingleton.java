@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** Before: rests on the Cluster, and on a downing strategy that is right. */
+/** The code before the migration. It depends on Pekko Cluster and a correct downing strategy. */
 public final class WithClusterSingleton {
   private WithClusterSingleton() {}
 

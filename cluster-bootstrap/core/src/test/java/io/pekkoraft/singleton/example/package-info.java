@@ -1,5 +1,5 @@
 /**
- * An application with a singleton, before and after: {@link
+ * An application before and after its migration to the Raft singleton: {@link
  * io.pekkoraft.singleton.example.WithClusterSingleton} and {@link
  * io.pekkoraft.singleton.example.WithRaftSingleton}.
  */

@@ -2,7 +2,7 @@ package io.pekkoraft.coordination.actor;
 
 import java.util.Map;
 
-/** What sessions and coordinators say to each other. */
+/** Examples of the messages between sessions and coordinators. */
 public final class CoordinationExamples {
 
   private CoordinationExamples() {}

@@ -44,7 +44,7 @@ class ClusterRestoreIT {
   private static final int WITHOUT_MEMBER = 3;
   private static final String JOIN = "pekko-raft.node.join = true\n";
 
-  /** No link is cut here, so a busy machine must not look like a cut. */
+  /** Disables failure detection, so that a busy machine is not mistaken for a network partition. */
   private static final String SETTINGS =
       GatedSystems.INCLUDE
           + """
@@ -155,7 +155,7 @@ class ClusterRestoreIT {
     }
   }
 
-  /** A recovery keeps only the writes that the survivor has, and a majority need not include it. */
+  /** Waits for the survivor to catch up, because a recovery keeps only the writes that it has. */
   private static void untilJournalIsOnDisk(GatedSystems nodes, int survivor) {
     long committed =
         IntStream.range(0, 3).mapToLong(i -> journal(nodes, i).commitIndex()).max().orElseThrow();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The end of node a's shutdown, with the real members, arbiters and agents on virtual time. */
+/** Tests the last shutdown phases of node "a", with real members, arbiters and agents on virtual time. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ResignationTest {
@@ -55,7 +55,7 @@ class ResignationTest {
     cluster.close();
   }
 
-  /** Runs the last phases. The node's address vanishes with it, so no closed port shows its end. */
+  /** Runs the last phases and then isolates the node, so that no closed port reveals its exit. */
   private void leave() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(cluster.system("a"));
     shutdown.addTask(

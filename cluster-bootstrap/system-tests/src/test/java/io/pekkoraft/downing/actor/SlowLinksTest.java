@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real members, arbiters and agents with their default times, on links that lose nothing. */
+/** Tests downing on slow but lossless links, with real members, arbiters and agents and default timeouts. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SlowLinksTest {
@@ -41,13 +41,13 @@ class SlowLinksTest {
   private final List<Expulsion> expulsions = new ArrayList<>();
 
   @BeforeEach
-  void all_run() {
+  void startNodes() {
     StandInClusterNode.startOnAll(cluster, expulsions::add);
     untilAllRun(10);
   }
 
   @AfterEach
-  void none_has_stopped() {
+  void assertNoNodeHasStopped() {
     try {
       assertThat(cluster.names()).allSatisfy(name -> assertThat(status(name).stops()).isZero());
       assertThat(expulsions).isEmpty();
@@ -104,7 +104,7 @@ class SlowLinksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {700, 1500})
-  void a_leader_whose_own_link_is_slow_makes_way(int roundTripMillis) {
+  void a_leader_whose_own_link_is_slow_is_replaced(int roundTripMillis) {
     String slow = leader();
     Machine machine = cluster.machine(slow);
     slowDown(flight -> flight.from() == machine ^ flight.to() == machine, roundTripMillis);
@@ -112,7 +112,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void a_leader_makes_way_when_the_network_recovers_except_for_its_link() {
+  void a_leader_is_replaced_when_the_network_recovers_except_for_its_link() {
     Set<Machine> recovered = new HashSet<>();
     cluster
         .network()

@@ -26,8 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the real {@link AgentActor} without Pekko Cluster, for tests on one thread. The test carries
- * the gossip, and a downed member is removed at once.
+ * Runs the real {@link AgentActor} without Pekko Cluster, for single-threaded tests. The test delivers gossip by calling {@link #hear}, and a downed node is removed at once.
  */
 public final class StandInClusterNode implements ClusterMembership {
   private enum Gossip implements DeadLetterSuppression {
@@ -137,7 +136,7 @@ public final class StandInClusterNode implements ClusterMembership {
     return view.getOrDefault(member, false);
   }
 
-  /** Takes over the other node's view if each has the other as a member. */
+  /** Merges the other node's view into this one, if each view contains both nodes. */
   public void hear(StandInClusterNode other) {
     if (has(other.self) && other.has(self)) {
       other.view.forEach((node, isMember) -> view.merge(node, isMember, Boolean::logicalAnd));

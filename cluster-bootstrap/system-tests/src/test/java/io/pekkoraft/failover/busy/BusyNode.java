@@ -47,11 +47,11 @@ public final class BusyNode {
         ActorSystem.create(
             Behaviors.empty(), "busy", ConfigFactory.load(ConfigFactory.parseString(arguments[0])));
     BusyNode node = new BusyNode(system);
-    SingletonNode.endWithInput(line -> node.obey(line.split(" ", -1)));
+    SingletonNode.endWithInput(line -> node.execute(line.split(" ", -1)));
     Cluster.get(system).registerOnMemberUp(() -> Report.say("up"));
   }
 
-  private void obey(String[] words) {
+  private void execute(String[] words) {
     switch (words[0]) {
       case "init" -> init(Stage.valueOf(words[1]));
       case "job" -> proxies.values().forEach(proxy -> proxy.tell(String.join(" ", words)));

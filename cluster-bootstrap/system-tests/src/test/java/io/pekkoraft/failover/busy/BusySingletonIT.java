@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Counts lost messages, wrong timers and steps beside a successor in real processes, for our
- * singleton and for Pekko's. It needs an idle machine: {@code mvn -pl :system-tests -am verify
+ * Compares our singleton with Pekko's in real processes. It counts lost messages, cancelled timers that fired, and work done after a successor started. It needs an idle machine: {@code mvn -pl :system-tests -am verify
  * -Dtest=None -Dit.test=BusySingletonIT}.
  */
 @Tag("extended")
@@ -84,7 +83,7 @@ class BusySingletonIT {
   void the_rolling_move_never_runs_two_instances() throws IOException {
     cluster.start(Stage.BEFORE_MOVE, Program.CLASS_PATH);
     for (Stage stage : List.of(Stage.FIRST_RELEASE, Stage.SECOND_RELEASE)) {
-      // The first host is last, so that its old instance runs beside updated nodes.
+      // Update the first host last, so that its old instance coexists with updated nodes.
       for (String id : List.of("c", "b", "a")) {
         cluster.update(id, stage, Duration.ofSeconds(1));
       }

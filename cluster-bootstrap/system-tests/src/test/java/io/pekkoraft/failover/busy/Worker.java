@@ -46,7 +46,7 @@ final class Worker extends AbstractBehavior<String> {
       case "cancel" -> timers.cancel("expired " + words[1]);
       case "expired" -> Report.say("expired", singleton);
       case "tick" -> {
-        // One lost tick ends the series.
+        // Each tick schedules the next, so the test notices a lost tick.
         Report.say("tick", singleton);
         step();
         timers.startSingleTimer("tick", Duration.ofMillis(100));

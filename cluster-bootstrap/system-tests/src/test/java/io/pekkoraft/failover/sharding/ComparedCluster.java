@@ -20,8 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * One side of {@link ResolverComparisonIT}: three nodes with a network and a database of their own,
- * and the steps of which its faults consist.
+ * One of the two clusters of {@link ResolverComparisonIT}: three nodes with their own network and database. Its methods inject the faults.
  *
  * <p>Before each fault, every node has a third of the entities and projections. The {@link #leader}
  * leads the groups and is also the oldest node, so it has the singletons and shard coordinators.
@@ -38,7 +37,7 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * @param defects what must not happen with any fault
+   * @param defects safety violations, which no fault may cause
    */
   record Outcome(Map<Loss, Long> losses, List<String> defects) {}
 
@@ -53,7 +52,7 @@ final class ComparedCluster implements AutoCloseable {
   private final Map<List<String>, String> projections = new ConcurrentHashMap<>();
 
   private final Set<String> withDelayedFlush = ConcurrentHashMap.newKeySet();
-  private final Set<String> struck = new HashSet<>();
+  private final Set<String> faulted = new HashSet<>();
   private String leader = "";
   private int appVersion = 1;
 
@@ -101,12 +100,12 @@ final class ComparedCluster implements AutoCloseable {
         && Collections.frequency(projections.values(), node) == (downing == Downing.SBR ? 1 : 2);
   }
 
-  /** Plays the steps, and counts until the remaining nodes are one Cluster that answers. */
+  /** Runs the script, and counts losses until the remaining nodes form one working Cluster. */
   Outcome play(Script script) throws Exception {
     long repeatedBefore = repeatedEvents(JdbcProjections.STOCK);
     long fencedBefore = repeatedEvents(JdbcProjections.FENCED);
     List<String> knownViolations = cluster.history.violationsOnAnyMachine();
-    struck.clear();
+    faulted.clear();
     trace.begin();
     script.play(this);
     awaitAnswers();
@@ -118,7 +117,7 @@ final class ComparedCluster implements AutoCloseable {
     IDS.stream()
         .filter(id -> !cluster.process(id).isAlive() && cluster.process(id).exitCode() == 0)
         .forEach(id -> defects.add(id + " has ended with the exit code 0"));
-    Map<Loss, Long> losses = trace.losses(IDS.stream().filter(id -> !struck.contains(id)).toList());
+    Map<Loss, Long> losses = trace.losses(IDS.stream().filter(id -> !faulted.contains(id)).toList());
     losses.put(Loss.REPEATED_EVENTS, repeatedEvents(JdbcProjections.STOCK) - repeatedBefore);
 
     return new Outcome(losses, defects);
@@ -169,14 +168,14 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   void crash(String node) {
-    struck.add(node);
+    faulted.add(node);
     cluster.process(node).end();
   }
 
-  /** Delays what the nodes send for 40 s, which is longer than a node pauses before it gives up. */
+  /** Delays the nodes' outgoing packets for 40 s, longer than a paused node waits before it stops. */
   void congest(Congestion congestion, List<String> nodes) {
     if (nodes.size() < IDS.size()) {
-      struck.addAll(nodes);
+      faulted.addAll(nodes);
     }
     congestion.play(network, nodes, Duration.ofSeconds(40));
   }
@@ -187,7 +186,7 @@ final class ComparedCluster implements AutoCloseable {
 
   @SuppressWarnings("try") // the resource is the fault
   void whileFrozen(String node, Runnable steps) {
-    struck.add(node);
+    faulted.add(node);
     trace.freezes(node);
     try (Frozen frozen = Frozen.of(cluster.process(node).pid())) {
       steps.run();
@@ -195,11 +194,11 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * Drops packets until {@link #heal} or the end of the fault. The nodes are 0 and 1 of the cut.
+   * Drops packets until {@link #heal} or the end of the fault. The two given nodes have the numbers 0 and 1 in the {@link Cut}.
    */
   void cut(Cut shape, String first, String second) throws IOException {
     List<String> order = Stream.concat(Stream.of(first, second), IDS.stream()).distinct().toList();
-    struck.addAll(
+    faulted.addAll(
         switch (shape) {
           case ISOLATED, DEAF, MUTE -> List.of(first);
           case ONE_LINK, ONE_WAY -> List.of(first, second);
@@ -213,7 +212,7 @@ final class ComparedCluster implements AutoCloseable {
     network.heal();
   }
 
-  /** Lasts until the end of the fault. */
+  /** Delays each flush on these nodes until the end of the fault. */
   void slowDisks(int millis, List<String> nodes) {
     withDelayedFlush.clear();
     nodes.forEach(id -> cluster.process(id).tell("slow " + millis));
@@ -221,8 +220,7 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * With slow disks, persistent entities get requests faster than they can store them. Their
-   * growing queues would multiply the scatter of the journal's election, which both sides have.
+   * Restores the disks' speed once all entities have answered. With slow disks, persistent entities get requests faster than they can store them, and the growing queues would amplify random differences in the journal's election time.
    */
   void endSlowDisksAfterAnswersSince(long nanos) {
     await("all entities answer", () -> trace.answers(cluster.running(), ENTITIES, nanos));
@@ -231,7 +229,7 @@ final class ComparedCluster implements AutoCloseable {
 
   /** Keeps the node's shards of plain entities busy with the application's entity factory. */
   void startSlowEntities(int seconds, String node) {
-    struck.add(node);
+    faulted.add(node);
     trace.entitiesAt(node).stream()
         .filter(entity -> entity.startsWith(Plain.PREFIX) && !entity.equals(Plain.STREAMING))
         .forEach(shard -> cluster.process(node).tell("crowd %d %s".formatted(seconds, shard)));
@@ -239,14 +237,14 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   void blockDefaultDispatcher(int seconds, String node) {
-    struck.add(node);
+    faulted.add(node);
     cluster.process(node).tell("block " + seconds);
     pass(seconds);
   }
 
-  /** Takes the load from the nodes, and stops them together with SIGTERM. */
+  /** Stops the nodes' writes, and then sends SIGTERM to all of them together. */
   void stop(List<String> nodes) {
-    struck.addAll(nodes);
+    faulted.addAll(nodes);
     for (String id : nodes) {
       cluster.process(id).tell("write 0");
       cluster.process(id).terminate();

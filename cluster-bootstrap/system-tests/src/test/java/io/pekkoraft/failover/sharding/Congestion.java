@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Delays everything that some nodes send, and loses none of it. Each gets a standing queue behind a
- * rate limit, which also works on a kernel without netem. Needs python3.
+ * Delays all outgoing packets of some nodes without dropping any. It rate-limits each node's link and keeps the link's queue filled, which works on a kernel without netem. Needs python3.
  *
  * @param delay the time that a packet waits in the queue
- * @param rise the time in which the delay grows to that; a sudden delay causes an election
+ * @param rise the ramp-up time of the delay; a sudden delay causes an election
  */
 record Congestion(Duration delay, Duration rise) {
   private static final String FILL =

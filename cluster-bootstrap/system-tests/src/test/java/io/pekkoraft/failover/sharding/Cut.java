@@ -14,7 +14,7 @@ enum Cut {
   HALVES,
   /** Only node 0 reaches the others. */
   STAR,
-  /** No node hears the one before it. */
+  /** Each node's packets to the next node are dropped. */
   RING,
   ALL;
 

@@ -24,9 +24,9 @@ enum Downing {
           """),
   /** The first rolling restart of a switch from the Split Brain Resolver. */
   SWITCH_PREPARED(Downing.RESOLVER + "pekko-raft.downing.mode = grant-only\n"),
-  /** The second one. */
+  /** The second rolling restart. */
   SWITCH_GATED(Downing.LOG + Downing.RESOLVER),
-  /** The third one. */
+  /** The third rolling restart. */
   SWITCHED(Downing.LOG + Downing.MIXED);
 
   private static final String LOG = "include required(classpath(\"pekko-raft-cluster.conf\"))\n";

@@ -11,8 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Checks the handlers and confirmed events of all entities. Reports of one instance come in order.
- * Thread-safe.
+ * Checks that the instances of an entity never overlap, and that no confirmed event is lost. The reports of one instance must arrive in order. Thread-safe.
  */
 final class History {
   /**
@@ -89,7 +88,7 @@ final class History {
     return violations(this::wasFrozenInside);
   }
 
-  /** A busy machine can freeze any thread between taking a message and beginning its handler. */
+  /** Like {@link #violations()}, but allows any delay between dequeuing a message and handling it. */
   synchronized List<String> violationsOnAnyMachine() {
     return violations(instance -> true);
   }
@@ -126,7 +125,7 @@ final class History {
         .count();
   }
 
-  /** No gate can hold back a thread that has frozen after it had passed. */
+  /** Returns whether the instance froze after its lease check, which the gate cannot prevent. */
   private boolean wasFrozenInside(Instance instance) {
     return freezes.stream()
         .anyMatch(

@@ -16,7 +16,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_handler_after_that_of_the_successor_is_found() {
+  void a_handler_that_begins_after_the_successor_has_begun_is_a_violation() {
     move("x", 1);
     assertThat(history.violations()).isEmpty();
     history.began("a", "x", 1, new Handler(19, 50), 1);
@@ -24,7 +24,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_busy_machine_excuses_only_a_message_that_was_taken_before_the_successor_began() {
+  void the_lenient_check_allows_only_a_message_dequeued_before_the_successor_began() {
     move("x", 1);
     history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violationsOnAnyMachine()).isEmpty();
@@ -33,13 +33,13 @@ class HistoryTest {
   }
 
   @Test
-  void a_lost_event_is_found() {
+  void a_lost_event_is_a_violation() {
     move("x", 0);
     assertThat(history.violations()).containsExactly("x had 1 events at a, but recovered 0 at b");
   }
 
   @Test
-  void a_freeze_excuses_only_the_handlers_of_a_message_that_was_taken_before_it() {
+  void late_handlers_are_allowed_only_for_a_message_dequeued_before_the_freeze() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(19, 50), 1);
@@ -50,7 +50,7 @@ class HistoryTest {
   }
 
   @Test
-  void even_one_message_that_is_taken_after_a_freeze_is_found() {
+  void a_single_message_dequeued_after_the_freeze_is_a_violation() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(41, 42), 1);

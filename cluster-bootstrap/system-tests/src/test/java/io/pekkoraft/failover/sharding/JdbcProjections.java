@@ -33,7 +33,7 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 final class JdbcProjections {
   static final String STOCK = "stock";
 
-  /** These run only with node leases, because the resolver's nodes have no coordination group. */
+  /** Fenced projections need the coordination group, so they do not run with the Split Brain Resolver. */
   static final String FENCED = "fenced";
 
   static final int INSTANCES = 3;
@@ -132,7 +132,7 @@ final class JdbcProjections {
             ProjectionBehavior.stopMessage());
   }
 
-  /** A query for the number of rows that the projections of this name have too many. */
+  /** Returns a query that counts the duplicate rows written by the projections of this name. */
   static String repeatedEvents(String name) {
     return "SELECT count(*) - count(DISTINCT event) FROM handled WHERE projection = '%s'"
         .formatted(name);

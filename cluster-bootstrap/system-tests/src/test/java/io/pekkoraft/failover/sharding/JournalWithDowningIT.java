@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes with sharded, event-sourced entities, the replicated journal and downing, all
  * with their default timeouts. Under continuous writes, a leader is killed, frozen and cut off.
- * Each fault lasts until the other two nodes serve all entities, which takes 45 s for the last two.
+ * Each fault lasts until the other two nodes serve all entities, which takes 45 s after a freeze or a cut.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the relays read /proc")
@@ -36,12 +36,12 @@ class JournalWithDowningIT {
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
 
   /**
-   * For each entity and node. Without a limit, a slow machine never works off a fault's backlog.
+   * The limit of pending writes per entity and node. Without it, a slow machine never clears the backlog of a fault.
    */
   private static final int OPEN_WRITES = 4;
 
   private interface Fault {
-    /** Begins the fault, and returns what ends it. */
+    /** Injects the fault. Closing the result ends it. */
     AutoCloseable begin(String node) throws Exception;
   }
 
@@ -93,7 +93,7 @@ class JournalWithDowningIT {
     return network::heal;
   }
 
-  /** Strikes the leader of the group, which also hosts entities. */
+  /** Injects the fault at the group's leader, which also hosts entities, and waits for recovery. */
   @SuppressWarnings("try") // the resource is the fault
   private void survive(String name, String group, Fault fault) throws Exception {
     cluster.leaders.remove(group);
@@ -113,7 +113,7 @@ class JournalWithDowningIT {
     awaitAllServe();
   }
 
-  /** Restarts what ends, until all nodes reach every entity and have one that confirms writes. */
+  /** Restarts exited nodes, and waits until each node reaches all entities and hosts a working one. */
   private void awaitAllServe() throws IOException, InterruptedException {
     cluster.settle();
     int size = cluster.ledger.size();
@@ -135,7 +135,7 @@ class JournalWithDowningIT {
     assertThat(cluster.running()).as("until %s; the logs are in %s", what, logs).containsAll(nodes);
   }
 
-  /** No instance works beside its successor, or confirms an event that the successor lacks. */
+  /** Asserts that no instance overlapped its successor, or confirmed an event that the successor lacks. */
   private void checkInstances() {
     assertThat(cluster.history.violationsOnAnyMachine()).as("the logs are in %s", logs).isEmpty();
   }

@@ -30,7 +30,7 @@ final class Ledger {
   }
 
   /**
-   * The entities that have confirmed an event at one of the nodes since the ledger had the size.
+   * Returns the entities that have confirmed an event on one of the nodes, ignoring the first {@code size} confirmations.
    */
   synchronized Set<String> entitiesSince(int size, List<String> nodes) {
     return confirmations.subList(size, size()).stream()
@@ -40,7 +40,7 @@ final class Ledger {
   }
 
   /**
-   * @param size of the ledger before the journal was read
+   * @param size the ledger's size before the journal was read
    * @param journal all events, in the order in which they were read
    */
   synchronized List<String> violations(int size, List<Event> journal) {

@@ -2,30 +2,30 @@ package io.pekkoraft.failover.sharding;
 
 import java.util.Locale;
 
-/** What {@link ResolverComparisonIT} counts during a fault. */
+/** The kinds of loss that {@link ResolverComparisonIT} counts during a fault. */
 enum Loss {
   PROCESSES("Ended processes"),
 
-  /** Entities and singletons whose instance has ended, and with it its state in memory. */
+  /** Entities and singletons that have stopped, and so have lost their in-memory state. */
   ENTITIES("Lost entities"),
 
-  /** Requests without an answer when a later one to that entity has one, or their sender ends. */
+  /** Requests that were still unanswered when a later request was answered or the sender exited. */
   MESSAGES("Lost messages"),
 
   REPEATED_EVENTS("Events twice"),
 
   /**
-   * Streams of the singleton that have run, or were only stopped, after its successor had begun.
+   * Streams of the singleton that were still running after its successor had started.
    */
   STREAMS("Streams twice"),
 
   /** Instances that have ended without their stop message. */
   STOP_MESSAGES("No stop message"),
 
-  /** The most milliseconds from a request until that entity has answered it or a later one. */
+  /** The longest time in milliseconds until an entity answered a request, or a later request. */
   WAIT("Longest wait (s)"),
 
-  /** The same for the plain entities of the nodes without a fault, as those nodes see them. */
+  /** Like {@link #WAIT}, but only for requests from healthy nodes to plain entities on healthy nodes. */
   WAIT_ELSEWHERE("On healthy nodes (s)");
 
   final String heading;

@@ -15,7 +15,7 @@ import org.apache.pekko.stream.javadsl.Source;
 final class Plain {
   static final String TYPE = "Plain";
 
-  /** Begins the id of each plain entity, and the name of the singleton with the stream. */
+  /** The prefix of plain entities' ids, and of the streaming singleton's name. */
   static final String PREFIX = "plain-";
 
   static final String STREAMING = PREFIX + "singleton";
@@ -34,7 +34,7 @@ final class Plain {
     return Behaviors.receiveMessage(first -> Behaviors.stopped());
   }
 
-  /** Its stream belongs to the actor system, so only the stop message ends it. */
+  /** Returns a singleton with a stream that outlives the actor unless it gets its stop message. */
   static Behavior<String> streaming() {
     return Watched.of(
         STREAMING,

@@ -93,7 +93,7 @@ final class Relays implements AutoCloseable {
     nodes.forEach(
         (id, node) -> {
           ProcessHandle process = processes.get(id);
-          // No refusal gets through a cut.
+          // An isolated node must look silent, so its relays do not refuse connections.
           boolean accepts = id.equals(isolated) || (process != null && process.isAlive());
           if (!accepts) {
             node.listeners().forEach(Relays::stopListening);
@@ -124,7 +124,7 @@ final class Relays implements AutoCloseable {
 
   private void relay(Socket caller, String to, int port) throws IOException, InterruptedException {
     try (caller) {
-      // A caller that is not found has usually gone. Otherwise it connects again.
+      // An unidentified caller has usually exited. If it has not, it reconnects.
       Optional<String> from = SocketOwner.ofOtherEnd(caller, processes());
       if (from.isPresent()) {
         List<String> link = List.of(from.get(), to);

@@ -48,8 +48,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // each wait has a limit of its own
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResolverComparisonIT {
-  /** Two runs of one provider differ by so much, because gossip and retries come at intervals. */
-  private static final Duration SCATTER = Duration.ofSeconds(3);
+  /** The variation between two runs of one provider, caused by gossip and retry intervals. */
+  private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
   private interface Step<T> {
     T on(ComparedCluster cluster) throws Exception;
@@ -104,7 +104,7 @@ class ResolverComparisonIT {
       long theirs = count(outcomes.get(1).losses(), loss);
       String cell = loss.format(ours) + " / " + loss.format(theirs);
       Difference difference = fault.differences().get(loss);
-      long allowed = theirs + scatter(loss, outcomes.get(1).losses());
+      long allowed = theirs + tolerance(loss, outcomes.get(1).losses());
       if (ours - allowed > (difference == null ? 0 : difference.most)) {
         found.add(loss.heading + ": " + cell);
       }
@@ -120,12 +120,10 @@ class ResolverComparisonIT {
   }
 
   /**
-   * A count that grows with time may be higher by what {@link #SCATTER} adds to it, but only after
-   * a fault that causes such losses with the resolver too. Pekko can drop messages whenever an
-   * entity moves.
+   * Returns by how much a count may exceed the resolver's. Counts that grow with time get the equivalent of {@link #TOLERANCE}, but only if the resolver has such losses too. A lost entity also qualifies for lost messages, because Pekko can drop messages whenever an entity moves.
    */
-  private static long scatter(Loss loss, Map<Loss, Long> theirs) {
-    long millis = SCATTER.toMillis();
+  private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
+    long millis = TOLERANCE.toMillis();
     return switch (loss) {
       case PROCESSES, ENTITIES, STREAMS, STOP_MESSAGES -> 0;
       case WAIT, WAIT_ELSEWHERE -> millis;
@@ -139,7 +137,7 @@ class ResolverComparisonIT {
     };
   }
 
-  /** Waits for both sides even if one fails, so that the next fault has them to itself. */
+  /** Runs the step on both clusters. Waits for both even if one fails, so that faults never overlap. */
   private <T> List<T> onBothSides(Step<T> step) throws Exception {
     List<Callable<T>> tasks = new ArrayList<>();
     for (ComparedCluster side : sides) {

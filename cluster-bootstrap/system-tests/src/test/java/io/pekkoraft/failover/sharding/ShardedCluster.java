@@ -36,7 +36,7 @@ final class ShardedCluster implements AutoCloseable {
   private static final Pattern DROP =
       Pattern.compile("Dropping \\[(\\d+)] buffered messages to shard \\[(\\d+)] during hand off");
 
-  /** With these, a restarted node soon has joined and has its share of the shards again. */
+  /** Settings that let a restarted node rejoin and regain its share of the shards quickly. */
   private static final String QUICK_RETURN =
       """
       pekko.cluster.seed-node-timeout = 2 s
@@ -47,9 +47,7 @@ final class ShardedCluster implements AutoCloseable {
       """;
 
   /**
-   * Pekko's failure detector waits longer the more its remembered heartbeats vary. After restarts
-   * and earlier faults, two Clusters would notice the same cut seconds apart. Without that memory,
-   * each is as quick as a Cluster that has been steady for long.
+   * Turns off the failure detector's heartbeat history. The detector waits longer when past heartbeats have varied, so after earlier faults the two Clusters would detect the same cut seconds apart.
    */
   private static final String STEADY = "pekko.cluster.failure-detector.max-sample-size = 1\n";
 
@@ -143,15 +141,14 @@ final class ShardedCluster implements AutoCloseable {
   /**
    * Makes the nodes run everything that {@link ResolverComparisonIT} needs.
    *
-   * @param listener gets the reports that this class does not know, and {@code ended} after the
-   *     last one of a process
+   * @param listener receives the reports that this class does not handle, and {@code ended} after a process's last report
    */
   void compareWith(String databaseUrl, BiConsumer<String, Report> listener) {
     this.database = databaseUrl;
     this.listener = listener;
   }
 
-  /** A node writes only once a second to an entity for which it has this many writes open. */
+  /** Limits a node to one write per second to an entity once this many writes are pending. */
   void throttleAt(int openWrites) {
     this.openWrites = openWrites;
   }
@@ -170,8 +167,7 @@ final class ShardedCluster implements AutoCloseable {
     boolean again = processes.containsKey(id);
     restarts += again ? 1 : 0;
     List<String> voters = ids().subList(0, VOTERS);
-    // A restarted node never forms a Cluster, so the loss of the first Cluster does not go
-    // unnoticed.
+    // A restarted node is not its own seed, or a new Cluster could hide the loss of the first.
     List<String> seeds = again ? others(id) : ids().subList(0, 1);
     String config =
         """
@@ -268,7 +264,7 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier condition) throws InterruptedException {
-    // The end of a process is no report, so the condition is polled.
+    // A process does not report its exit, so the condition is polled.
     if (!Waiting.within(PATIENCE, condition::getAsBoolean)) {
       throw new IllegalStateException(
           "Waited in vain until %s. The logs are in %s, and the views are %s"
@@ -292,7 +288,7 @@ final class ShardedCluster implements AutoCloseable {
     return process(id).isAlive() && view(id).membersHash() != 0;
   }
 
-  /** Whether each of the nodes has reported since the time that they and no others are up. */
+  /** Returns whether each node has reported, after the given time, that exactly these nodes are up. */
   boolean isOneCluster(List<String> nodes, long sinceNanos) {
     return nodes.stream()
         .map(this::view)
@@ -357,7 +353,7 @@ final class ShardedCluster implements AutoCloseable {
         () -> "The logs are in " + directory);
   }
 
-  /** Returns when the last entity had answered all these nodes; empty if one of them has ended. */
+  /** Reads all entities from each node. Returns the time of the last answer, or empty if a node exited. */
   OptionalLong sweep(List<String> nodes) throws InterruptedException {
     return askAll(nodes, "sweep", "all entities answer");
   }
@@ -389,7 +385,7 @@ final class ShardedCluster implements AutoCloseable {
         : OptionalLong.of(Collections.max(sweptNanos.values()));
   }
 
-  /** Waits until all projections run on these nodes, and returns when the last one began there. */
+  /** Waits until all projections run on these nodes, and returns the latest start time. */
   long awaitProjections(List<String> nodes) throws InterruptedException {
     await(
         "all projections run",
@@ -425,7 +421,7 @@ final class ShardedCluster implements AutoCloseable {
     return entities;
   }
 
-  /** What all processes have logged so far. */
+  /** Returns the log output of all processes so far. */
   String logs() throws IOException {
     StringBuilder all = new StringBuilder();
     for (String id : ids()) {

@@ -59,18 +59,17 @@ import org.slf4j.LoggerFactory;
  * A Pekko Cluster application with one {@link Tally} in each shard, and one as a Cluster Singleton.
  * Its arguments are the numbers of shards and of projections, and the URL of a database, which may
  * be empty. With a database it also runs {@link Plain} actors and {@link JdbcProjections}, and
- * reports each request. It obeys these lines of input:
+ * reports each request. It reads these commands from standard input:
  *
  * <ul>
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
  *   <li>{@code read ID}: reports each event of the journal as {@code stored}, and then {@code
  *       swept}
- *   <li>{@code write MILLIS OPEN}: adds events at this pace, without retries, but only one each
- *       second to an entity with OPEN unanswered writes; {@code write 0} ends that
+ *   <li>{@code write MILLIS OPEN}: writes events at this interval, without retries. An entity with OPEN pending writes gets only one per second. {@code write 0} stops the writes
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
  *   <li>{@code yield 0 NODE}: hands the groups that it leads to the node
  *   <li>{@code slow MILLIS}: delays each flush of a {@link SlowDisk}
- *   <li>{@code crowd SECONDS SHARD}: starts entities in the shard whose factories take that long
+ *   <li>{@code crowd SECONDS SHARD}: blocks the shard for that time with slow entity factories
  *   <li>{@code block SECONDS}: blocks all threads of the default dispatcher
  * </ul>
  */
@@ -80,8 +79,8 @@ public final class ShardedNode {
   static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration THROTTLED = Duration.ofSeconds(1);
 
-  /** Of Pekko's default dispatcher, on any machine. */
-  private static final int MOST_THREADS = 64;
+  /** The maximum size of Pekko's default dispatcher. */
+  private static final int MAX_THREADS = 64;
 
   static final List<String> GROUPS = List.of("journal", "coordination");
 
@@ -102,7 +101,7 @@ public final class ShardedNode {
     volatile long lastNanos;
   }
 
-  /** The id of an entity is that of its shard, except in a crowd, where a suffix follows. */
+  /** Uses the entity id as the shard id, without the suffix that the {@code crowd} command adds. */
   private static final class ShardPerEntity
       extends ShardingMessageExtractor<ShardingEnvelope<String>, String> {
     @Override
@@ -164,7 +163,7 @@ public final class ShardedNode {
   }
 
   public static void main(String[] arguments) throws SQLException {
-    // A start that fails, for example by one of Pekko's timeouts, must not leave half a node.
+    // Exit if startup fails, for example on a Pekko timeout, so that no half-started node remains.
     Thread.currentThread()
         .setUncaughtExceptionHandler(
             (main, failure) -> {
@@ -266,7 +265,7 @@ public final class ShardedNode {
       }
       case "block" -> {
         long end = System.nanoTime() + Duration.ofSeconds(number).toNanos();
-        for (int thread = 0; thread < MOST_THREADS; thread++) {
+        for (int thread = 0; thread < MAX_THREADS; thread++) {
           system.executionContext().execute(() -> Waiting.letPassUntil(end));
         }
       }
@@ -300,8 +299,7 @@ public final class ShardedNode {
   }
 
   /**
-   * The writes never stop, because an instance that outlives its right to run shows only when it
-   * gets one. They time out, so one each second is a bound too.
+   * Slows writes to one per second when too many are pending. They never stop entirely, because a stale instance is detected only when it gets a write. Their timeout bounds the backlog.
    */
   private void writeThrottled(int open) {
     long number = writes.getAndIncrement();
@@ -382,7 +380,7 @@ public final class ShardedNode {
   /** Retries slow down, so that a long outage does not overflow the region's buffer. */
   private void read(String entity, long since, AtomicBoolean answered, Runnable then) {
     if (!answered.get()) {
-      // Without an executor, a stage of Pekko starts a thread for each answer on two cores.
+      // On two cores, the default executor of Pekko's stages would start a thread per answer.
       ask(entity, "get")
           .thenRunAsync(
               () -> {

@@ -13,7 +13,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The real disk, whose flushes can be delayed. It reports each delayed one. */
+/** Real disk storage whose flushes can be delayed. It reports each delayed flush. */
 public final class SlowDisk implements StorageProvider {
   static final String SETTINGS =
       "pekko-raft.persistence.journal.storage-provider = \"%s\"\n"
@@ -21,7 +21,7 @@ public final class SlowDisk implements StorageProvider {
 
   private static volatile Duration delay = Duration.ZERO;
 
-  /** Called by the log. */
+  /** Called by reflection when the Raft log opens. */
   public SlowDisk() {}
 
   /** Applies to the whole process. */

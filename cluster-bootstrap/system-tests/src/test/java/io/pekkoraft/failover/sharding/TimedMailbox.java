@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * The real gate, with a note of when it was asked for each message. The clock is read before the
- * gate checks the lease, so that time is within the lease wherever the thread freezes.
+ * Wraps the gated mailbox, and records when each message is dequeued. The clock is read before the gate checks the lease, so the recorded time is within the lease even if the thread freezes.
  */
 public final class TimedMailbox
     implements MailboxType, ProducesMessageQueue<TimedMailbox.TimedQueue> {
@@ -31,7 +30,7 @@ public final class TimedMailbox
     gated = new GatedMailbox(settings, config);
   }
 
-  /** Returns when the calling actor asked for its present message; empty if it has no gate. */
+  /** Returns the time at which the calling actor dequeued its current message; empty without a gate. */
   static OptionalLong takenNanos(ActorPath actor) {
     Taken taken = TAKEN.get();
     return taken != null && taken.actor().equals(actor)

@@ -19,7 +19,7 @@ final class Trace {
   private static final class Instance {
     final String node;
     final String entity;
-    boolean wasTold;
+    boolean gotStopMessage;
 
     Instance(String node, String entity) {
       this.node = node;
@@ -43,7 +43,7 @@ final class Trace {
   private final Set<Instance> before = new HashSet<>();
   private final List<Instance> ended = new ArrayList<>();
 
-  /** Those of the running processes, by sender and entity. */
+  /** The routes of the running processes, by sender and entity. */
   private final Map<List<String>, Route> routes = new HashMap<>();
 
   private final List<Route> routesOfEnded = new ArrayList<>();
@@ -66,7 +66,7 @@ final class Trace {
     endedProcesses = 0;
   }
 
-  /** If the node ends, its requests do not count: they have waited for the sender itself. */
+  /** Marks a node as frozen. If it exits, its requests are ignored, because its own freeze delayed them. */
   synchronized void freezes(String node) {
     frozen.add(node);
   }
@@ -74,7 +74,7 @@ final class Trace {
   synchronized void hear(String node, Report report) {
     switch (report.kind()) {
       case "started" -> running.put(report.number(0), new Instance(node, report.text(1)));
-      case "told" -> instance(report).wasTold = true;
+      case "told" -> instance(report).gotStopMessage = true;
       case "stopped" -> {
         ended.add(instance(report));
         running.remove(report.number(0));
@@ -117,7 +117,7 @@ final class Trace {
     routes.values().removeIf(route -> route.sender().equals(node));
   }
 
-  /** The open requests are lost, and have waited at least until the last one was made. */
+  /** Adds a final answered request, so that the pending requests count as lost and as waiting. */
   private static Route closed(Route route) {
     Request end = new Request(route.requests().lastEntry().getValue().askedNanos);
     end.answeredNanos = end.askedNanos;
@@ -132,7 +132,7 @@ final class Trace {
         .toList();
   }
 
-  /** Whether each entity has answered a request that each sender has made after the time. */
+  /** Returns whether every entity has answered every sender for a request made after the given time. */
   synchronized boolean answers(List<String> senders, List<String> entities, long sinceNanos) {
     return senders.stream()
         .flatMap(sender -> entities.stream().map(entity -> route(sender, entity)))
@@ -156,7 +156,7 @@ final class Trace {
     losses.put(Loss.ENTITIES, ended.stream().filter(before::contains).count());
     losses.put(Loss.MESSAGES, all.stream().mapToLong(Trace::lostMessages).sum());
     losses.put(Loss.STREAMS, streams.entrySet().stream().filter(this::ranTooLong).count());
-    losses.put(Loss.STOP_MESSAGES, ended.stream().filter(instance -> !instance.wasTold).count());
+    losses.put(Loss.STOP_MESSAGES, ended.stream().filter(instance -> !instance.gotStopMessage).count());
     losses.put(Loss.WAIT, all.stream().mapToLong(Trace::longestWaitMillis).max().orElse(0));
     losses.put(
         Loss.WAIT_ELSEWHERE,

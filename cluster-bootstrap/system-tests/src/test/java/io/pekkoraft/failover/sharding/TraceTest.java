@@ -22,7 +22,7 @@ class TraceTest {
   }
 
   @Test
-  void an_entity_is_lost_once_and_each_instance_needs_its_stop_message() {
+  void lost_entities_count_once_and_missing_stop_messages_count_per_instance() {
     hear("a", "started 1 x", "started 2 y");
     hear("b", "started 3 z");
     trace.begin();
@@ -37,7 +37,7 @@ class TraceTest {
   }
 
   @Test
-  void a_request_is_lost_when_a_later_one_is_answered_and_waits_until_then() {
+  void an_unanswered_request_counts_as_lost_once_a_later_request_is_answered() {
     hear("a", "asked x 1 10ms", "asked x 2 20ms", "asked x 3 30ms");
     assertThat(losses()).containsEntry(Loss.MESSAGES, 0L);
     assertThat(trace.answers(List.of("a"), List.of("x"), 0)).isFalse();

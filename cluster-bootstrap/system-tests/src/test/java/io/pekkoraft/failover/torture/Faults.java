@@ -12,12 +12,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Does to the nodes what a {@link Kind} says, and undoes it. */
+/** Injects a fault of a given {@link Kind}, and heals it afterwards. */
 final class Faults {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration TO_BE_IDLE = Duration.ofMillis(100);
 
-  /** Shorter than the handler grace. */
+  /** Shorter than the {@code handler-grace} setting. */
   private static final int HOLD_MILLIS = 80;
 
   private static final int BURST = 300;
@@ -35,19 +35,19 @@ final class Faults {
   }
 
   /**
-   * What was done; times as {@link System#nanoTime}.
+   * An injected fault. Times are {@link System#nanoTime} values.
    *
-   * @param began before anything was wrong
-   * @param freeze null if no process was stopped
-   * @param cutOff null if no node lost both others, in one direction at least
+   * @param began the time just before the injection
+   * @param freeze null if no process was frozen
+   * @param cutOff null unless a node was cut off from both others, in at least one direction
    */
   record Fault(long began, @Nullable Freeze freeze, @Nullable CutOff cutOff) {}
 
-  /** The node was cut off all the time between these. */
+  /** An interval during which a node was cut off. */
   record CutOff(String node, long from, long until) {}
 
   /**
-   * @param host where the instance is
+   * @param host the node that runs the instance
    */
   Fault inflict(Kind kind, NodeProcess host, Duration time, SplittableRandom random)
       throws IOException, InterruptedException {
@@ -100,7 +100,7 @@ final class Faults {
     long began = System.nanoTime();
     CompletableFuture<Freeze> freezing =
         CompletableFuture.supplyAsync(() -> Freeze.of(host.id(), host.child().pid(), time));
-    // Meanwhile the others go on asking: much of it waits at the stopped process.
+    // The other nodes keep sending, so questions queue up at the frozen process.
     nodes.othersThan(host).forEach(other -> other.tell("ask " + askEveryMillis));
     Freeze freeze = freezing.join();
     host.tell("ask " + askEveryMillis);
@@ -109,7 +109,7 @@ final class Faults {
 
   // --- cut networks
 
-  /** What one node sends does not arrive at the other. */
+  /** One direction of the connection between two nodes. */
   private record Link(NodeProcess from, NodeProcess to) {}
 
   private Fault cutOff(NodeProcess node, boolean deaf, boolean mute, Duration time)

@@ -5,25 +5,25 @@ import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 
 /**
- * A time that a process was stopped by SIGSTOP. All times as {@link System#nanoTime}.
+ * An interval during which SIGSTOP suspended a process. Times are {@link System#nanoTime} values.
  *
- * @param node its id
- * @param stopped it did nothing any more when this was read
- * @param resumed it was not told to go on before this
+ * @param node the node's id
+ * @param stopped the time just after the process was suspended
+ * @param resumed the time just before the process was resumed
  */
 public record Freeze(String node, long stopped, long resumed) {
 
-  /** True if the handler was under way all the time that its process was stopped. */
+  /** Returns whether the process was frozen in the middle of the handler. */
   boolean inside(Handled handler) {
     return handler.node().equals(node) && handler.start() <= stopped && handler.end() >= resumed;
   }
 
-  /** True if the handler began on the node after its process went on. */
+  /** Returns whether the handler began on this node after the freeze. */
   boolean isBefore(Handled handler) {
     return handler.node().equals(node) && handler.start() >= resumed;
   }
 
-  /** Stops a process; waits until it goes on. */
+  /** Suspends a process for the given time, and returns after resuming it. */
   public static Freeze of(String node, long pid, Duration time) {
     Frozen process = Frozen.of(pid);
     try (process) {

@@ -29,9 +29,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two processes want the same locks. Whichever has them is frozen for longer than its time to live,
- * until the other one has them, and goes on writing when it is woken: a round for each lock. {@code
- * -Draft.locks.rounds=N} for so many.
+ * Two processes compete for the same locks. The owner is frozen until its locks have expired and moved to the other process. It then resumes writing, and its token must be refused. Each moved lock counts as one round, and {@code -Draft.locks.rounds=N} sets the number of rounds.
  */
 @Tag("extended")
 @Tag("downing")
@@ -77,7 +75,7 @@ class FrozenOwnerIT {
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS) // as long as one asks for
+  @Timeout(value = 1, unit = TimeUnit.HOURS) // the number of rounds is configurable
   void the_token_of_an_owner_that_was_frozen_is_refused() throws Exception {
     List<ChildProcess> children = new ArrayList<>();
     try (MemberProcesses members = new MemberProcesses(List.of("a", "b", "c"), directory, null)) {
@@ -121,7 +119,7 @@ class FrozenOwnerIT {
         report -> board.change(() -> hear(report)));
   }
 
-  /** Returns how many locks it had. */
+  /** Freezes an owner until its locks have moved, and returns the number of those locks. */
   private int freezeOwner(List<ChildProcess> children) throws IOException, InterruptedException {
     Map<String, Holder> frozen = new TreeMap<>();
     board.change(() -> frozen.putAll(holders));

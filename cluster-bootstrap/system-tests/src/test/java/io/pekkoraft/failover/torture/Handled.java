@@ -3,13 +3,13 @@ package io.pekkoraft.failover.torture;
 import io.pekkoraft.failover.Report;
 
 /**
- * One handler of one instance, from its first statement to its last.
+ * One execution of an instance's message handler.
  *
- * @param instance starts with the id of its node and a slash
- * @param start as {@link System#nanoTime}
- * @param end the same
- * @param question what was handled
- * @param held whether the lease was valid when it looked, right after the start
+ * @param instance the instance's name, which starts with its node's id and a slash
+ * @param start the {@link System#nanoTime} at the handler's start
+ * @param end the {@link System#nanoTime} at the handler's end
+ * @param question the id of the handled question
+ * @param held whether the lease was valid just after the start
  */
 record Handled(String instance, long token, long start, long end, String question, boolean held) {
 

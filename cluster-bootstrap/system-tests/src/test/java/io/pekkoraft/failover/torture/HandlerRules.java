@@ -13,22 +13,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks, from what the instances and the resource report, that there was never a second instance.
- * What is promised excludes a handler that was frozen inside or outlasted the handler grace: it is
- * counted, not a violation, and the resource has to refuse what it does with its token.
+ * Checks the reports of the instances and the resource for two instances that were active at once. The guarantee does not cover a handler that was frozen midway, or that ran longer than {@code handler-grace}. Such a handler is only counted, but the resource must refuse its stale token.
  */
 final class HandlerRules {
   private final Duration grace;
   private final List<Violation> violations = new ArrayList<>();
 
-  /** When the first act of the instance with this token began. */
+  /** The time of each instance's first activity, by token. */
   private final TreeMap<Long, Long> firstActs = new TreeMap<>();
 
   private final Map<Long, String> instances = new HashMap<>();
   private final Set<String> questions = new HashSet<>();
 
-  /** After which a handler has begun. */
-  private final Set<Freeze> over = new HashSet<>();
+  /** The freezes after which a handler has already begun. */
+  private final Set<Freeze> consumedFreezes = new HashSet<>();
 
   private long highestAccess;
   private int frozenInside;
@@ -36,21 +34,21 @@ final class HandlerRules {
   private int refused;
 
   /**
-   * @param grace how long a handler may take that begins under a lease
+   * @param grace the time that a handler may take if it begins under a valid lease
    */
   HandlerRules(Duration grace) {
     this.grace = grace;
   }
 
   /**
-   * To be called before {@link #handled} of the same round.
+   * Checks the starts of instances. Call it before {@link #handled} in each round.
    *
-   * @param starts all of a round; to start is the first act of an instance
+   * @param starts all starts of the round
    */
   void started(List<Started> starts) {
     starts.forEach(start -> acted(start.instance(), start.token(), start.nanos()));
     for (Started start : starts) {
-      if (start.nanos() > nextActs(start.token())) {
+      if (start.nanos() > successorStart(start.token())) {
         broken(Rule.NO_START_AFTER_SUCCESSOR, start.toString());
       }
     }
@@ -65,8 +63,8 @@ final class HandlerRules {
   }
 
   /**
-   * @param handlers all that ended in a round
-   * @param freezes of the same round
+   * @param handlers the handlers that ended in this round
+   * @param freezes the freezes so far
    */
   void handled(List<Handled> handlers, List<Freeze> freezes) {
     for (Handled handler : handlers) {
@@ -83,15 +81,14 @@ final class HandlerRules {
   }
 
   /**
-   * A process may be stopped when a handler has passed the gate and not begun yet: then it is the
-   * first that begins after that, and none was under way.
+   * Returns the handlers that may have been frozen between the mailbox's lease check and their first statement. Only the first handler after a freeze qualifies, and only if no handler was running during that freeze.
    */
   private Set<Handled> atTheGate(List<Handled> handlers, List<Freeze> freezes) {
     Set<Handled> all = new HashSet<>();
     for (Freeze freeze : freezes) {
       Optional<Handled> first =
           handlers.stream().filter(freeze::isBefore).min(Comparator.comparingLong(Handled::start));
-      boolean fresh = first.isPresent() && over.add(freeze);
+      boolean fresh = first.isPresent() && consumedFreezes.add(freeze);
       if (fresh && handlers.stream().noneMatch(freeze::inside)) {
         first.ifPresent(all::add);
       }
@@ -100,7 +97,7 @@ final class HandlerRules {
   }
 
   private void successor(Handled handler, List<Freeze> freezes, boolean atTheGate) {
-    long next = nextActs(handler.token());
+    long next = successorStart(handler.token());
     if (handler.start() > next) {
       if (atTheGate) {
         frozenInside++;
@@ -112,8 +109,8 @@ final class HandlerRules {
     }
   }
 
-  /** When the first act of any later instance began. */
-  private long nextActs(long token) {
+  /** Returns the time of the first activity of any instance with a greater token. */
+  private long successorStart(long token) {
     return firstActs.tailMap(token, false).values().stream()
         .mapToLong(Long::longValue)
         .min()
@@ -136,8 +133,7 @@ final class HandlerRules {
   }
 
   /**
-   * A lease may end between the gate and the handler's own look at it, so one handler of an
-   * instance may see it ended; the next one would have been stopped at the gate.
+   * Allows one handler per instance to find its lease expired, because the lease can expire just after the mailbox has checked it. The mailbox must hold back the next message.
    */
   private void lease(List<Handled> handlers) {
     Map<String, List<Handled>> without = new HashMap<>();
@@ -152,8 +148,8 @@ final class HandlerRules {
   }
 
   /**
-   * @param node was cut off from all others, in one direction at least, all the time between these
-   * @param lease the longest time that one given before can last
+   * @param node a node that was cut off from all others during the interval, in at least one direction
+   * @param lease the maximum duration of a lease
    */
   void cutOff(List<Handled> handlers, String node, long from, long until, Duration lease) {
     for (Handled handler : handlers) {
@@ -168,7 +164,7 @@ final class HandlerRules {
   }
 
   /**
-   * @param accesses in the order in which the resource had them
+   * @param accesses the accesses, in the order in which the resource received them
    */
   void accessed(List<Access> accesses) {
     for (Access access : accesses) {
@@ -190,27 +186,27 @@ final class HandlerRules {
     violations.add(new Violation(rule, details));
   }
 
-  /** All that were found so far, in the order in which they were. */
+  /** Returns the violations so far, in the order of their detection. */
   List<Violation> violations() {
     return List.copyOf(violations);
   }
 
-  /** Handlers that a successor overlapped because their process was frozen inside. */
+  /** Returns how many handlers overlapped a successor because their process was frozen. */
   int frozenInside() {
     return frozenInside;
   }
 
-  /** Handlers that a successor overlapped because they took longer than the grace. */
+  /** Returns how many handlers overlapped a successor because they exceeded the grace period. */
   int outlasted() {
     return outlasted;
   }
 
-  /** Accesses with a stale token, refused. */
+  /** Returns the number of accesses that the resource refused. */
   int refused() {
     return refused;
   }
 
-  /** Questions that were handled. */
+  /** Returns the number of distinct questions handled. */
   int questions() {
     return questions.size();
   }

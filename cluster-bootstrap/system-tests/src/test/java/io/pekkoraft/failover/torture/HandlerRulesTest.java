@@ -7,16 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Times in milliseconds. */
+/** All times in these tests are in milliseconds. */
 class HandlerRulesTest {
-  /** Of the node a, from 5 to 2005. */
   private static final Freeze FREEZE = new Freeze("a", at(5), at(2005));
 
   private final HandlerRules rules = new HandlerRules(Duration.ofMillis(100));
   private int questions;
 
   @Test
-  void one_instance_after_the_other_is_well() {
+  void consecutive_instances_violate_no_rule() {
     handled(a(0, 10), a(20, 110), b(111, 120));
     assertThat(rules.violations()).isEmpty();
   }
@@ -28,7 +27,7 @@ class HandlerRulesTest {
   }
 
   @Test
-  void it_is_found_too_if_the_successor_has_handled_nothing_yet() {
+  void a_late_handler_is_found_even_if_the_successor_has_handled_nothing_yet() {
     rules.started(List.of(new Started("b/1/1", 2, at(100))));
     handled(a(111, 112));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
@@ -41,7 +40,7 @@ class HandlerRulesTest {
   }
 
   @Test
-  void it_is_found_too_in_a_later_round() {
+  void a_late_handler_is_found_in_a_later_round() {
     handled(b(100, 110));
     handled(a(5000, 5001));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
@@ -54,46 +53,46 @@ class HandlerRulesTest {
   }
 
   @Test
-  void a_handler_frozen_inside_is_counted_only() {
+  void a_handler_frozen_midway_is_counted_but_is_no_violation() {
     rules.handled(List.of(a(0, 2010), b(1000, 1010)), List.of(FREEZE));
     assertThat(rules.violations()).isEmpty();
     assertThat(rules.frozenInside()).isEqualTo(1);
   }
 
   @Test
-  void the_first_handler_after_a_freeze_may_have_passed_the_gate_before_it() {
+  void the_first_handler_after_a_freeze_may_start_late() {
     rules.handled(List.of(b(1000, 1010), a(2006, 2010)), List.of(FREEZE));
     assertThat(rules.violations()).isEmpty();
     assertThat(rules.frozenInside()).isEqualTo(1);
   }
 
   @Test
-  void a_freeze_excuses_no_second_handler_that_starts_after_it() {
+  void a_second_late_handler_after_a_freeze_is_a_violation() {
     rules.handled(List.of(b(1000, 1010), a(2006, 2010), a(2011, 2012)), List.of(FREEZE));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void nor_one_in_a_later_round() {
+  void a_second_late_handler_in_a_later_round_is_a_violation() {
     rules.handled(List.of(b(1000, 1010), a(2006, 2010)), List.of(FREEZE));
     rules.handled(List.of(a(2011, 2012)), List.of(FREEZE));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void nor_any_if_one_was_frozen_inside() {
+  void a_late_handler_is_a_violation_if_the_previous_handler_was_frozen_midway() {
     rules.handled(List.of(a(0, 2006), b(1000, 1010), a(2007, 2010)), List.of(FREEZE));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void a_freeze_of_another_node_excuses_nothing() {
+  void an_overlap_is_a_violation_if_only_another_node_was_frozen() {
     rules.handled(List.of(a(0, 90), b(50, 60)), List.of(new Freeze("b", at(5), at(85))));
     assertBroken(Rule.NO_OVERLAP);
   }
 
   @Test
-  void a_handler_longer_than_the_grace_is_counted_only() {
+  void a_handler_that_exceeds_the_grace_period_is_counted_but_is_no_violation() {
     handled(a(0, 101), b(100, 110));
     assertThat(rules.violations()).isEmpty();
     assertThat(rules.outlasted()).isEqualTo(1);
@@ -113,7 +112,7 @@ class HandlerRulesTest {
   }
 
   @Test
-  void one_handler_may_see_its_lease_end_but_no_second_one() {
+  void only_one_handler_may_find_its_lease_expired() {
     Handled once = new Handled("a/1/1", 1, at(0), at(1), "x", false);
     handled(once);
     assertThat(rules.violations()).isEmpty();
@@ -139,14 +138,14 @@ class HandlerRulesTest {
   }
 
   @Test
-  void refusing_a_stale_token_is_what_it_is_for() {
+  void refusing_a_stale_token_is_no_violation() {
     rules.accessed(List.of(access(1, true), access(2, true), access(1, false)));
     assertThat(rules.violations()).isEmpty();
     assertThat(rules.refused()).isEqualTo(1);
   }
 
   @Test
-  void a_newest_instance_that_is_refused_is_found() {
+  void refusing_the_newest_token_is_a_violation() {
     rules.accessed(List.of(access(1, true), access(2, false)));
     assertBroken(Rule.RISING_TOKENS);
   }

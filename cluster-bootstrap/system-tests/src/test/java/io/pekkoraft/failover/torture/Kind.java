@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What a round does to the nodes. */
+/** The kinds of fault that a round can inject. */
 enum Kind {
   FREEZE_IDLE("the instance's process stops while nothing is asked", false),
   FREEZE_MAILBOX("it stops while questions wait in front of the handler", false),
@@ -24,7 +24,7 @@ enum Kind {
     this.needsNetwork = needsNetwork;
   }
 
-  /** For people. */
+  /** Returns the description for the printed summary. */
   String what() {
     return what;
   }

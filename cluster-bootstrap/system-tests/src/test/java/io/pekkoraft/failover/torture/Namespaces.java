@@ -15,26 +15,24 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A network namespace for each of a few nodes, joined by a bridge in a further one, where the
- * resource and the clients are: nothing of it touches the machine's own network. Needs root.
+ * A test network with one Linux network namespace per node. A hub namespace holds the bridge that connects the nodes, and runs the fenced resource and the clients. The machine's own network is not affected. Needs root.
  *
- * <p>Each node has an address for the other nodes, which can be cut off from theirs, and can
- * change, and one for clients, which stays and is always reached.
+ * <p>Each node has two addresses. Its peer address can be cut off or changed, and its client address is fixed and always reachable.
  */
 public final class Namespaces implements AutoCloseable {
   private static final String PREFIX = "pekkoraft-";
   private static final String NET = "10.77.0.";
   private static final String CLIENTS_NET = "10.78.0.";
 
-  /** Of three digits, as all that follow: an entry of the hosts file keeps its length. */
+  /** Host numbers have three digits, so that a changed entry of the hosts file keeps its length. */
   private static final int FIRST_HOST = 100;
 
-  private static final int FURTHER = 10;
+  private static final int MOVE_STEP = 10;
   private static final Path HOSTS_FILE = Path.of("/etc/hosts");
   private static final int PORT = 25520;
-  private static final String NOBODY = "02:00:00:00:00:00";
+  private static final String UNUSED_MAC = "02:00:00:00:00:00";
 
-  /** Where the resource and the clients are, for the nodes. */
+  /** The address at which the nodes reach the resource and the clients. */
   public static final String RESOURCE_HOST = NET + 254;
 
   private static final AtomicInteger NETWORKS = new AtomicInteger();
@@ -54,14 +52,14 @@ public final class Namespaces implements AutoCloseable {
     Files.writeString(hostsFile, names(hosts));
   }
 
-  /** The machine's own names, and those of the nodes. */
+  /** Returns a hosts file with the nodes' names and the machine's own entries. */
   private static String names(Map<String, Integer> hosts) throws IOException {
     StringBuilder text = new StringBuilder();
     hosts.forEach((id, host) -> text.append(NET + host + " " + hostName(id) + "\n"));
     return text.append(Files.readString(HOSTS_FILE)).toString();
   }
 
-  /** As {@link #create}; null where that is not possible. */
+  /** Like {@link #create}, but returns null if namespaces are not available. */
   public static @Nullable Namespaces createIfAllowed(List<String> ids) {
     try {
       return create(ids);
@@ -70,7 +68,7 @@ public final class Namespaces implements AutoCloseable {
     }
   }
 
-  /** As {@link #create}; the test does not run where that is not possible. */
+  /** Like {@link #create}, but skips the test if namespaces are not available. */
   public static Namespaces createForTest(List<String> ids) {
     try {
       return create(ids);
@@ -80,8 +78,8 @@ public final class Namespaces implements AutoCloseable {
   }
 
   /**
-   * @param ids of the nodes
-   * @throws IOException saying why, if this process may not, or lacks the tools
+   * @param ids the nodes' ids
+   * @throws IOException if this process lacks the permission or the tools
    */
   public static Namespaces create(List<String> ids) throws IOException {
     removeLeftOvers();
@@ -91,7 +89,7 @@ public final class Namespaces implements AutoCloseable {
       for (String id : ids) {
         namespaces.add(id);
       }
-      // Needs what cutting will need.
+      // Fail early if the command for cutting links does not work.
       namespaces.heal();
     } catch (IOException failed) {
       namespaces.close();
@@ -125,27 +123,27 @@ public final class Namespaces implements AutoCloseable {
     return prefix + id;
   }
 
-  /** The address of a node at present, for the others. */
+  /** Returns the node's current peer address. */
   public String host(String id) {
     return NET + hosts.get(id);
   }
 
-  /** The name of that address, which processes of the nodes know. */
+  /** Returns the host name that resolves to the node's peer address inside the namespaces. */
   public static String hostName(String id) {
     return id + ".test";
   }
 
-  /** Where the clients reach the node, whatever is cut. */
+  /** Returns the node's client address, which cuts do not affect. */
   public String hostForClients(String id) {
     return CLIENTS_NET + (FIRST_HOST + ids.indexOf(id));
   }
 
-  /** Gives the name of a node another address; nobody answers at the old one any more. */
+  /** Moves the node and its host name to a new peer address, and removes the old address. */
   public void move(String id) throws IOException {
     ip("-n " + name(id) + " addr del " + host(id) + "/24 dev eth0");
-    hosts.merge(id, FURTHER, Integer::sum);
+    hosts.merge(id, MOVE_STEP, Integer::sum);
     ip("-n " + name(id) + " addr add " + host(id) + "/24 dev eth0");
-    // Over the old text, of the same length: a concurrent reader finds every name.
+    // Overwrite without truncating, so that a concurrent reader still finds every name.
     Files.writeString(hostsFile, names(hosts), StandardOpenOption.WRITE);
   }
 
@@ -155,27 +153,26 @@ public final class Namespaces implements AutoCloseable {
     return members;
   }
 
-  /** What to start the nodes by. */
+  /** Returns, for each node, the command prefix that runs a program in its namespace. */
   public Map<String, List<String>> around() {
     Map<String, List<String>> around = new LinkedHashMap<>();
     ids.forEach(id -> around.put(id, within(name(id))));
     return around;
   }
 
-  /** What to start the resource by. */
+  /** Returns the command prefix that runs a program in the hub namespace. */
   public List<String> aroundResource() {
     return within(hub);
   }
 
-  /** What {@code ip netns exec} starts has mounts of its own. */
+  /** The bind mount stays private, because {@code ip netns exec} creates a mount namespace. */
   private List<String> within(String namespace) {
     String script = "mount --bind \"$0\" " + HOSTS_FILE + " && exec \"$@\"";
     return List.of("ip", "netns", "exec", namespace, "sh", "-c", script, hostsFile.toString());
   }
 
   /**
-   * From now on nothing that one node sends arrives at the other: it goes to an address of the
-   * network card that nobody has.
+   * Drops all packets in one direction, by sending them to an unused MAC address.
    */
   public void cut(String from, String to) throws IOException {
     ip(
@@ -184,14 +181,14 @@ public final class Namespaces implements AutoCloseable {
             + " neigh replace "
             + host(to)
             + " lladdr "
-            + NOBODY
+            + UNUSED_MAC
             + " dev eth0 nud permanent");
   }
 
   /**
-   * From now on so much of what nodes send each other is lost, by chance.
+   * Randomly drops the given percentage of the packets between nodes.
    *
-   * @throws IOException saying why, if this machine has no iptables for it
+   * @throws IOException if iptables or its statistic module is not available
    */
   public void lose(int percent) throws IOException {
     for (String id : ids) {
@@ -217,7 +214,7 @@ public final class Namespaces implements AutoCloseable {
     }
   }
 
-  /** Everything arrives again. */
+  /** Removes all cuts. */
   public void heal() throws IOException {
     for (String id : ids) {
       ip("-n " + name(id) + " neigh flush dev eth0 nud permanent");
@@ -230,7 +227,7 @@ public final class Namespaces implements AutoCloseable {
     Files.deleteIfExists(hostsFile);
   }
 
-  /** Of programs like this one that were killed. */
+  /** Deletes the namespaces that killed test processes have left behind. */
   private static void removeLeftOvers() throws IOException {
     for (String name : names()) {
       if (name.startsWith(PREFIX)) {
@@ -250,7 +247,7 @@ public final class Namespaces implements AutoCloseable {
     }
   }
 
-  /** {@code ip netns list} says a name and, after a space, perhaps a number. */
+  /** Returns the names of all namespaces, which are the first words of the listing's lines. */
   private static List<String> names() throws IOException {
     return run(List.of("ip", "netns", "list")).lines().map(line -> line.split(" ", 2)[0]).toList();
   }

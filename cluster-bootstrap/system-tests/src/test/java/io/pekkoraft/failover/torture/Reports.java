@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** What the instances and the resource have reported, collected until it is checked. */
+/** Collects the reports of the instances and the resource until they are checked. */
 final class Reports {
 
-  /** All that was reported in a round. */
+  /** The reports of one round. */
   record Collected(List<Started> started, List<Handled> handled, List<Access> accesses) {}
 
   private final Board board;
@@ -59,22 +59,22 @@ final class Reports {
     return result[0];
   }
 
-  void awaitHandled(long count, Duration patience) throws InterruptedException {
-    await("handled questions", board.await(() -> handledCount >= count, patience));
+  void awaitHandled(long count, Duration timeout) throws InterruptedException {
+    await("handled questions", board.await(() -> handledCount >= count, timeout));
   }
 
-  void awaitInside(long count, Duration patience) throws InterruptedException {
-    await("a handler that stays inside", board.await(() -> insideCount >= count, patience));
+  void awaitInside(long count, Duration timeout) throws InterruptedException {
+    await("a handler that stays inside", board.await(() -> insideCount >= count, timeout));
   }
 
   /** Waits until the resource listens, and returns its port. */
-  int awaitPort(Duration patience) throws InterruptedException {
-    await("a resource", board.await(() -> resourcePort > 0, patience));
+  int awaitPort(Duration timeout) throws InterruptedException {
+    await("a resource", board.await(() -> resourcePort > 0, timeout));
     return resourcePort;
   }
 
-  void awaitFlushed(String id, Duration patience) throws InterruptedException {
-    await("the resource's reports", board.await(() -> flushed.equals(id), patience));
+  void awaitFlushed(String id, Duration timeout) throws InterruptedException {
+    await("the resource's reports", board.await(() -> flushed.equals(id), timeout));
   }
 
   private static void await(String what, boolean came) {
@@ -83,7 +83,7 @@ final class Reports {
     }
   }
 
-  /** Takes all that was reported since it was last called. */
+  /** Removes and returns the reports collected since the last call. */
   Collected take() {
     List<Collected> result = new ArrayList<>();
     board.change(

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * How a round went.
+ * The result of one round.
  *
- * @param host id of the node where the instance was
+ * @param host the id of the node that ran the instance before the fault
  * @param led true if that node led the group
  * @param time how long the fault lasted
- * @param movedTo id of the node where the next instance started; empty if the old one went on
- * @param takeoverNanos from the beginning of the fault until the next instance started; 0 if none
+ * @param movedTo the id of the node where the next instance started; empty if the singleton did not move
+ * @param takeoverNanos the time from the fault until the next instance started; 0 if none did
  * @param terms by how much the term rose
  */
 record Round(

@@ -23,18 +23,18 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes, their resource and their faults, round after round. */
+/** Runs three nodes and a fenced resource, and injects one fault per round. */
 final class Torture implements AutoCloseable {
   static final int ASK_EVERY_MILLIS = 10;
-  private static final Duration START_PATIENCE = Duration.ofMinutes(3);
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A leader is lost and one is found; or twice, as that one was on the wrong side. */
-  private static final int TERMS_A_ROUND = 4;
+  /** Allows for two leader changes, because the first new leader may be affected by the fault too. */
+  private static final int MAX_TERMS_PER_ROUND = 4;
 
   private final Variant variant;
   private final Path directory;
-  private final Duration patience;
+  private final Duration recoveryTimeout;
   private final Board board = new Board();
   private final Reports reports = new Reports(board);
   private final HandlerRules rules;
@@ -45,16 +45,16 @@ final class Torture implements AutoCloseable {
   private int flushes;
 
   /**
-   * Starts everything.
+   * Starts the resource and the nodes.
    *
-   * @param network null to have all on the loopback interface, where only processes can be stopped
-   * @param patience for all to be as it should after a fault
+   * @param network null to run on the loopback interface, where freezes are the only faults
+   * @param recoveryTimeout how long the nodes may take to recover from a fault
    */
-  Torture(Variant variant, Path directory, @Nullable Namespaces network, Duration patience)
+  Torture(Variant variant, Path directory, @Nullable Namespaces network, Duration recoveryTimeout)
       throws IOException, InterruptedException {
     this.variant = variant;
     this.directory = directory;
-    this.patience = patience;
+    this.recoveryTimeout = recoveryTimeout;
     this.rules = new HandlerRules(handlerGrace());
     String host = network == null ? "127.0.0.1" : Namespaces.RESOURCE_HOST;
     this.resource =
@@ -64,7 +64,7 @@ final class Torture implements AutoCloseable {
             List.of(host),
             directory.resolve("resource.log"),
             report -> board.change(() -> reports.hear(report)));
-    String address = host + ":" + reports.awaitPort(START_PATIENCE);
+    String address = host + ":" + reports.awaitPort(START_TIMEOUT);
     this.nodes =
         new SingletonNodes(
             variant,
@@ -75,21 +75,20 @@ final class Torture implements AutoCloseable {
             board,
             (node, report) -> reports.hear(report));
     this.faults = new Faults(nodes, reports, ASK_EVERY_MILLIS, network);
-    nodes.start(ASK_EVERY_MILLIS, START_PATIENCE);
+    nodes.start(ASK_EVERY_MILLIS, START_TIMEOUT);
   }
 
   /**
-   * One fault, and the check of all that was done until everything was as it should again.
+   * Injects one fault, waits for recovery, and checks the reports.
    *
-   * @throws IllegalStateException if that did not become so: the violation is among those of {@link
-   *     #rules}, and nothing more can be shown
+   * @throws IllegalStateException if the nodes do not recover. The violation is also recorded in {@link #rules}, and no further round can run
    */
   Round round(int number, Kind kind, Duration time, SplittableRandom random)
       throws IOException, InterruptedException {
     String instance = settle();
     if (variant.isRaft()) {
       boolean leads = random.nextBoolean();
-      instance = nodes.arrangeLeader(instance, leads, patience).orElse(instance);
+      instance = nodes.arrangeLeader(instance, leads, recoveryTimeout).orElse(instance);
     }
     NodeProcess host = nodes.hostOf(instance);
     boolean led = host.leads();
@@ -99,7 +98,7 @@ final class Torture implements AutoCloseable {
     settle();
     List<Started> started = check(Optional.of(fault));
     long terms = term() - term;
-    if (terms > TERMS_A_ROUND) {
+    if (terms > MAX_TERMS_PER_ROUND) {
       rules.broken(Rule.STEADY_TERMS, "+" + terms);
     }
     Optional<Started> next = started.stream().min(Comparator.comparingLong(Started::nanos));
@@ -118,42 +117,42 @@ final class Torture implements AutoCloseable {
     return nodes.all().stream().mapToLong(NodeProcess::term).max().orElseThrow();
   }
 
-  /** Waits until all is as it should, and returns the instance. */
+  /** Waits until one instance answers all nodes, and returns its name. */
   private String settle() throws InterruptedException {
     Optional<String> instance =
         Waiting.find(
-            Waiting.await("one instance").atMost(patience),
+            Waiting.await("one instance").atMost(recoveryTimeout),
             () -> {
               revive();
-              return nodes.awaitSettled(LOOK);
+              return nodes.awaitSettled(ATTEMPT_TIMEOUT);
             });
     if (instance.isPresent()) {
       return instance.get();
     }
     check(Optional.empty());
-    String why = "not all users are answered by one instance within " + patience.toSeconds() + " s";
+    String why = "not all users are answered by one instance within " + recoveryTimeout.toSeconds() + " s";
     rules.broken(Rule.BACK, why);
     throw new IllegalStateException(why + "; logs in " + directory);
   }
 
-  /** A node of Pekko Cluster that was downed has to end; none of ours has a reason to. */
+  /** Restarts exited processes. A downed Cluster node exits by design, but with Raft an exit is a violation. */
   private void revive() throws IOException, InterruptedException {
     for (NodeProcess node : nodes.all()) {
       if (!node.child().isAlive()) {
         if (variant.isRaft()) {
           rules.broken(Rule.ALIVE, "the process of node " + node.id() + " ended");
         }
-        nodes.startAgain(node, ASK_EVERY_MILLIS, START_PATIENCE);
+        nodes.startAgain(node, ASK_EVERY_MILLIS, START_TIMEOUT);
       }
     }
   }
 
   /** Checks what was reported until now; returns the instances that were started. */
   private List<Started> check(Optional<Fault> fault) throws InterruptedException {
-    nodes.awaitFlushed(START_PATIENCE);
+    nodes.awaitFlushed(START_TIMEOUT);
     flushes++;
     resource.tell(Integer.toString(flushes));
-    reports.awaitFlushed(Integer.toString(flushes), START_PATIENCE);
+    reports.awaitFlushed(Integer.toString(flushes), START_TIMEOUT);
     Reports.Collected collected = reports.take();
     fault.map(Fault::freeze).ifPresent(freezes::add);
     rules.started(collected.started());
@@ -172,7 +171,7 @@ final class Torture implements AutoCloseable {
     return defaults.hasPath(key) ? defaults.getDuration(key) : Duration.ofMillis(100);
   }
 
-  /** A lease is shorter than the election timeout, by the drift of clocks that is allowed for. */
+  /** Returns an upper bound: a lease lasts the election timeout minus the allowed clock drift. */
   private static Duration longestLease() {
     return ConfigFactory.load().getDuration("pekko-raft.election-timeout");
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A few rounds of {@link TortureSingleton}; with cut networks only where that is allowed. */
+/** Runs a few rounds of {@link TortureSingleton}. It cuts links only if namespaces are available. */
 @Tag("extended")
 @Tag("downing")
 class TortureIT {
@@ -27,16 +27,16 @@ class TortureIT {
   /** Longer than a lease, so that the instance moves. */
   private static final Duration FAULT = Duration.ofMillis(2500);
 
-  /** On a machine that is as busy as that it takes longer. */
+  /** A busy machine may need a longer fault, so the duration doubles up to this limit. */
   private static final Duration LONGEST_FAULT = Duration.ofSeconds(40);
 
-  /** Of a failure it is kept: the log of each node is there. */
+  /** Holds the nodes' log files, and is kept if the test fails. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // half a minute, unless the machine is busy
-  void there_is_never_a_second_instance_whatever_stops_or_is_cut() throws Exception {
+  void freezes_and_cuts_never_cause_two_active_instances() throws Exception {
     @Nullable Namespaces network = Namespaces.createIfAllowed(SingletonNodes.IDS);
     try (network;
         Torture torture = new Torture(Variant.RAFT, directory, network, PATIENCE)) {
@@ -50,7 +50,7 @@ class TortureIT {
         rounds.add(movingRound(torture, rounds.size(), kind));
       }
 
-      // Of a busy machine terms say nothing: it elects also when nobody is at fault.
+      // Ignore the limit on terms, because a busy machine causes elections without any fault.
       assertThat(torture.rules().violations())
           .filteredOn(violation -> violation.rule() != Rule.STEADY_TERMS)
           .as("rounds: %s", rounds)

@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Freezes the process of a single instance and cuts the network around it, round after round, while
- * users on three nodes ask it and it uses a fenced resource; checks the {@link HandlerRules}. Ends
- * with exit code 1 if one was broken.
+ * Repeatedly freezes a singleton's process and cuts network links, while three nodes send requests and the singleton uses a fenced resource. Exits with code 1 if one of the {@link HandlerRules} is violated.
  */
 public final class TortureSingleton {
   private static final String USAGE =
@@ -97,7 +95,7 @@ public final class TortureSingleton {
       try {
         all(torture, kinds);
       } finally {
-        tell(torture.rules(), rounds.size() + 1);
+        printNewViolations(torture.rules(), rounds.size() + 1);
         print(kinds, torture.rules());
       }
       Runtime.getRuntime().removeShutdownHook(atEnd);
@@ -105,7 +103,7 @@ public final class TortureSingleton {
     }
   }
 
-  /** If this program is told to end in the middle. */
+  /** Cleans up from a shutdown hook, if the program is interrupted. */
   private static void close(Torture torture, @Nullable Namespaces network) {
     torture.close();
     if (network != null) {
@@ -149,19 +147,19 @@ public final class TortureSingleton {
       Round round = torture.round(number, kind, time, random);
       rounds.add(round);
       System.out.println(round);
-      tell(torture.rules(), number);
+      printNewViolations(torture.rules(), number);
     }
   }
 
-  /** All kinds before one comes again, each time in another order. */
+  /** Returns the round's fault. Each cycle runs all kinds once, in a new random order. */
   private Kind kind(List<Kind> kinds, int number) {
     List<Kind> order = new ArrayList<>(kinds);
     Collections.shuffle(order, new Random(seed + (number - 1) / kinds.size()));
     return order.get((number - 1) % kinds.size());
   }
 
-  /** Each rule that was broken since it was last called: how often, and how for the first time. */
-  private void tell(HandlerRules rules, int number) {
+  /** Prints each rule violated since the last call, with a count and the first example. */
+  private void printNewViolations(HandlerRules rules, int number) {
     List<Violation> all = rules.violations();
     Map<Violation.Rule, List<Violation>> fresh =
         all.subList(reported, all.size()).stream().collect(Collectors.groupingBy(Violation::rule));

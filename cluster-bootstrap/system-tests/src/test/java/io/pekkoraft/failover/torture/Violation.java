@@ -1,15 +1,11 @@
 package io.pekkoraft.failover.torture;
 
-/**
- * Something that must not have happened.
- *
- * @param details for people
- */
+/** A violated rule, with a readable description of the evidence. */
 record Violation(Rule rule, String details) {
 
-  /** What must hold. */
+  /** The invariants that the torture test checks. */
   enum Rule {
-    /** A handler starts only before anything of a newer instance does. */
+    /** No handler starts after a newer instance has become active. */
     NO_START_AFTER_SUCCESSOR,
     /** Handlers of two instances do not overlap. */
     NO_OVERLAP,
@@ -17,13 +13,13 @@ record Violation(Rule rule, String details) {
     NO_START_WITHOUT_LEASE,
     /** No handler starts on a node that was cut off for longer than a lease. */
     NO_START_WHEN_CUT_OFF,
-    /** What a user asks once is handled at most once. */
+    /** Each question is handled at most once. */
     AT_MOST_ONCE,
     /** Each instance has a token of its own. */
     OWN_TOKEN,
     /** The resource never accepts a token below one that it has seen. */
     NO_STALE_ACCESS,
-    /** The resource refuses nothing else: tokens rise from instance to instance. */
+    /** The resource refuses only stale tokens, and tokens rise from instance to instance. */
     RISING_TOKENS,
     /** After the fault all users are soon answered by one instance. */
     BACK,

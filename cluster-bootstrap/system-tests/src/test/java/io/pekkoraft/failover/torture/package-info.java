@@ -1,6 +1,5 @@
 /**
- * Freezes processes and cuts networks around a single instance, and checks that there was never a
- * second one. Start at {@link TortureSingleton}; the rules are in {@link HandlerRules}.
+ * Freezes processes and cuts links, and checks that a singleton never has two active instances. Start at {@link TortureSingleton}; the rules are in {@link HandlerRules}.
  */
 @NullMarked
 package io.pekkoraft.failover.torture;
