@@ -139,13 +139,13 @@ final class InstanceQueue extends PausableQueue {
       return true;
     }
     if (isWakeScheduled.compareAndSet(false, true)) {
-      tenure.tell(Tenure.Command.LOOK, ActorRef.noSender());
+      tenure.tell(Tenure.Command.CHECK_LEASE, ActorRef.noSender());
       // The tenure can be blocked on a full mailbox, so a timer wakes the instance too.
       var unused =
           system
               .scheduler()
               .scheduleOnce(
-                  Tenure.LOOK_AGAIN_AFTER,
+                  Tenure.POLL_INTERVAL,
                   this::recheckLease,
                   system.dispatchers().internalDispatcher());
     }

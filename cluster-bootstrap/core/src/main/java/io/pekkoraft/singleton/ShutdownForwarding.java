@@ -98,7 +98,7 @@ final class ShutdownForwarding {
 
   private CompletionStage<Done> awaitStop(Duration step) {
     return counters.isHosting()
-        ? Patterns.after(Tenure.LOOK_AGAIN_AFTER, system, () -> awaitStop(step))
+        ? Patterns.after(Tenure.POLL_INTERVAL, system, () -> awaitStop(step))
         : awaitEmptyProxy(step, MAX_WAIT_STEPS);
   }
 

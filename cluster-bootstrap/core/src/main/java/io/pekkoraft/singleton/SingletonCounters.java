@@ -43,7 +43,7 @@ final class SingletonCounters {
     lastWarning = new AtomicLong(nanoTime.getAsLong() - QUIET_AFTER_WARNING_NANOS);
   }
 
-  void isOffered() {
+  void markOffered() {
     offered = true;
   }
 

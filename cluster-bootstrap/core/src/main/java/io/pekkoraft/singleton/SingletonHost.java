@@ -97,8 +97,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(Assigned.class, assigned -> onAssigned(assigned.token()))
         .onMessage(HandOver.class, handOver -> onHandOver(handOver.token()))
         .onMessage(Lost.class, lost -> onLost(lost.token()))
-        .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.LOOK))
-        .onMessage(Tenure.Over.class, over -> onOver(over.token()))
+        .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.CHECK_LEASE))
+        .onMessage(Tenure.InstanceStopped.class, ended -> onInstanceStopped(ended.token()))
         .onMessage(Tenure.GivenUp.class, givenUp -> onHandOver(givenUp.token()))
         .onMessage(ShutdownEnds.class, ends -> tell(token, Tenure.Command.STOP_OVERDUE))
         .onSignal(PostStop.class, stopped -> onEnd())
@@ -156,8 +156,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                     }),
                 Long.toString(assigned));
     tenure = started;
-    // The host also gets Over if the tenure fails, which stops the instance too.
-    getContext().watchWith(started, new Tenure.Over(assigned));
+    // The host also gets InstanceStopped if the tenure fails, which stops the instance too.
+    getContext().watchWith(started, new Tenure.InstanceStopped(assigned));
   }
 
   private Behavior<Command> onHandOver(long asked) {
@@ -199,12 +199,12 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     return this;
   }
 
-  private Behavior<Command> onOver(long over) {
-    if (over == token && running) {
+  private Behavior<Command> onInstanceStopped(long ended) {
+    if (ended == token && running) {
       running = false;
       local.counters().hosts(OptionalLong.empty());
       if (handingOver) {
-        session.released(sessionName, over);
+        session.released(sessionName, ended);
       }
       if (nextToken != NONE) {
         long next = nextToken;
@@ -216,7 +216,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   }
 
   /** Turns the session's callbacks into messages to the host. */
-  record Told(ActorRef<Command> host, boolean isPinned) implements PinnableOffer {
+  record Callbacks(ActorRef<Command> host, boolean isPinned) implements PinnableOffer {
     @Override
     public void assigned(long token) {
       host.tell(new Assigned(token));

@@ -28,7 +28,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   /** The messages of the host, the queue and the timers. All others are for the instance. */
   enum Command {
     /** The lease may have expired or been renewed. */
-    LOOK,
+    CHECK_LEASE,
     /** The singleton is to move to another process. */
     HAND_OVER,
     /** This process has lost the singleton. */
@@ -43,7 +43,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   /** Tells the host that the instance has stopped. */
-  record Over(long token) implements SingletonHost.Command {}
+  record InstanceStopped(long token) implements SingletonHost.Command {}
 
   /** Tells the host to release the token when the instance has stopped. */
   record GivenUp(long token) implements SingletonHost.Command {}
@@ -54,7 +54,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     ABORTED
   }
 
-  static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
   /** How long an ended tenure forwards messages from remote proxies that have a stale location. */
@@ -143,7 +143,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   private Behavior<Object> onCommand(Command command) {
     return switch (command) {
-      case LOOK -> checkLease();
+      case CHECK_LEASE -> checkLease();
       case HAND_OVER -> handOver();
       case LOST -> lost();
       case STOP_TAKEN -> onStopTaken();
@@ -185,8 +185,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
           "has too many waiting messages for the heap, and will be assigned again ("
               + local.pauseReason().get()
               + ")");
-    } else if (!timers.isTimerActive(Command.LOOK)) {
-      timers.startSingleTimer(Command.LOOK, LOOK_AGAIN_AFTER);
+    } else if (!timers.isTimerActive(Command.CHECK_LEASE)) {
+      timers.startSingleTimer(Command.CHECK_LEASE, POLL_INTERVAL);
     }
   }
 
@@ -281,7 +281,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private Behavior<Object> onInstanceStopped(Terminated terminated) {
     stopped = true;
     timers.cancel(Command.STILL_STOPPING);
-    timers.cancel(Command.LOOK);
+    timers.cancel(Command.CHECK_LEASE);
     if (phase != Phase.ACTING) {
       getContext()
           .getLog()
@@ -289,7 +289,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     } else {
       stoppedByItself(terminated);
     }
-    local.host().tell(new Over(token));
+    local.host().tell(new InstanceStopped(token));
     return lingerIfEnded();
   }
 
