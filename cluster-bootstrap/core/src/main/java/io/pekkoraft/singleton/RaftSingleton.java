@@ -91,10 +91,10 @@ public final class RaftSingleton implements Extension {
       throw new IllegalArgumentException(
           "singleton '"
               + singleton.name()
-              + "' has no stop message, by which it could finish its work before another node takes"
-              + " over: give one by withStopMessage, or set "
+              + "' has no stop message, which lets it finish its work before another node takes"
+              + " over: add one with withStopMessage, or set "
               + SingletonConfiguration.ROOT
-              + ".require-stop-message = off to have it stopped");
+              + ".require-stop-message = off");
     }
     return start(
         singleton,

@@ -63,9 +63,9 @@ public final class RaftSingletonActor<M> {
       throw new IllegalArgumentException(
           "'"
               + name
-              + "' cannot be the name of a singleton: it takes 1 to "
+              + "' cannot be the name of a singleton: use 1 to "
               + LONGEST_NAME
-              + " characters that an actor's name may have, as letters, digits, '-' and '_'");
+              + " characters that are valid in an actor name, such as letters, digits, '-' and '_'");
     }
     return new RaftSingletonActor<>(
         factory, name, Optional.empty(), Props.empty(), Optional.empty());

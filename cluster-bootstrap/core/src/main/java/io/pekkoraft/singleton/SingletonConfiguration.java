@@ -30,7 +30,7 @@ record SingletonConfiguration(
           ROOT
               + ".buffer-size = "
               + bufferSize
-              + ": how many messages wait cannot be negative; 0 keeps none");
+              + ": the size cannot be negative; 0 turns buffering off");
     }
     List<String> names = section.getStringList("names");
     return new SingletonConfiguration(

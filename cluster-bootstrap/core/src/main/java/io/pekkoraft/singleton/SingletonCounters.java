@@ -107,7 +107,7 @@ final class SingletonCounters {
     if (now - last >= QUIET_AFTER_WARNING_NANOS && lastWarning.compareAndSet(last, now)) {
       LOG.warn(
           "Singleton '{}': too many messages wait in the proxy, the oldest are dropped: {} since"
-              + " the start. The room is {}.buffer-size, or what the settings given to init say.",
+              + " the start. The limit is {}.buffer-size, unless init was given another size.",
           name,
           sum,
           SingletonConfiguration.ROOT);

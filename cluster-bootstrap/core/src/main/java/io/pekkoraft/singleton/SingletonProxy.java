@@ -199,7 +199,7 @@ final class SingletonProxy extends UntypedAbstractActor {
     if (located.location().isPresent()) {
       located.location().filter(at -> at.token() != endedToken).ifPresent(this::send);
     } else if (tenure != null) {
-      forget("nobody is known to act");
+      forget("no active instance is known");
     }
   }
 
@@ -232,6 +232,6 @@ final class SingletonProxy extends UntypedAbstractActor {
     tenure = null;
     stopIdentifying();
     counters.actsAt(null);
-    LOG.info("Singleton '{}': {}; messages wait until somebody acts", name, why);
+    LOG.info("Singleton '{}': {}; messages wait until an instance is active", name, why);
   }
 }

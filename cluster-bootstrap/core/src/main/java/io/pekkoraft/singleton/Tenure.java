@@ -268,8 +268,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     getContext()
         .getLog()
         .warn(
-            "Singleton '{}' with token {} has still not stopped, {}. Nobody else is started here"
-                + " before it has.",
+            "Singleton '{}' with token {} has still not stopped, {}. No new instance starts here"
+                + " until it has stopped.",
             singleton.name(),
             token,
             phase == Phase.ABORTED || singleton.stopMessage().isEmpty()
@@ -295,7 +295,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   private void stoppedByItself(Terminated terminated) {
     String consequence =
-        "it stays gone, and messages for it wait, until the name is assigned to another node";
+        "it is not restarted, and its messages wait, until the singleton moves to another node";
     if (terminated instanceof ChildFailed failure) {
       getContext()
           .getLog()
