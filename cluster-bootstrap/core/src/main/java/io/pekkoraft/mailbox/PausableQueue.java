@@ -22,7 +22,8 @@ import scala.concurrent.duration.Duration;
  * actor may act. Pekko checks timers and watches after it has taken a message from here, so a pause
  * looks like a slow thread to the actor.
  *
- * <p>The class implements the marker interfaces of all of Pekko's queue types, so its creator has to check the actor's mailbox requirement against the wrapped queue.
+ * <p>The class implements the marker interfaces of all of Pekko's queue types, so its creator has
+ * to check the actor's mailbox requirement against the wrapped queue.
  */
 public abstract class PausableQueue
     implements MessageQueue,
@@ -50,7 +51,10 @@ public abstract class PausableQueue
     actor.tell(Wake.WAKE, ActorRef.noSender());
   }
 
-  /** Returns whether the actor may take a message now. After returning false, the subclass has to arrange a later call of {@link #wake}. Called on any thread. */
+  /**
+   * Returns whether the actor may take a message now. After returning false, the subclass has to
+   * arrange a later call of {@link #wake}. Called on any thread.
+   */
   protected abstract boolean admits();
 
   /** Called on the sender's thread, before the message is added. */

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a pause has to end because its waiting messages could fill the heap.
  *
- * <p>The size of a message is unknown, so the budget is half of the most free heap seen during the pause. Heap usage is compared with the budget only after a garbage collection. A pause is therefore not ended by garbage, or by a heap that was already nearly full.
+ * <p>The size of a message is unknown, so the budget is half of the most free heap seen during the
+ * pause. Heap usage is compared with the budget only after a garbage collection. A pause is
+ * therefore not ended by garbage, or by a heap that was already nearly full.
  *
  * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
  */

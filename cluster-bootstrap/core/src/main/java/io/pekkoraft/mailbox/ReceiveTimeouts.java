@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes a queued receive timeout that a message ahead of it has reset or cancelled.
  *
- * <p>Pekko cancels the timer only when it dequeues a message, so during a pause the timeout fires although messages are waiting. A typed actor that cancels the timeout in one of those messages would then receive {@code null}, and fail outside its supervision. A timeout that was reset can be skipped, because Pekko schedules a new one after the message that reset it.
+ * <p>Pekko cancels the timer only when it dequeues a message, so during a pause the timeout fires
+ * although messages are waiting. A typed actor that cancels the timeout in one of those messages
+ * would then receive {@code null}, and fail outside its supervision. A timeout that was reset can
+ * be skipped, because Pekko schedules a new one after the message that reset it.
  */
 final class ReceiveTimeouts {
   private final ActorRef owner;
@@ -20,7 +23,9 @@ final class ReceiveTimeouts {
   /** The latest timeout, until a message resets it. */
   private volatile @Nullable Envelope due;
 
-  /** Whether the actor was seen to set a timeout. An application can also send the message itself. */
+  /**
+   * Whether the actor was seen to set a timeout. An application can also send the message itself.
+   */
   private boolean isInUse;
 
   ReceiveTimeouts(ActorRef owner) {

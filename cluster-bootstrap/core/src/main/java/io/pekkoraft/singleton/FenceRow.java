@@ -169,7 +169,8 @@ final class FenceRow {
   }
 
   /**
-   * Throws unless the row has this token. If the transaction has written, the row is locked until the transaction ends. Readers skip the lock, because in PostgreSQL locking a row is a write.
+   * Throws unless the row has this token. If the transaction has written, the row is locked until
+   * the transaction ends. Readers skip the lock, because in PostgreSQL locking a row is a write.
    *
    * @param hasUpdated whether the application has run an update, which saves asking the database
    */

@@ -19,7 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.japi.function.Function2;
 
 /**
- * Obtains a fencing token each time an actor starts. An instance that Pekko has replaced never has a greater token than its successor, for these reasons:
+ * Obtains a fencing token each time an actor starts. An instance that Pekko has replaced never has
+ * a greater token than its successor, for these reasons:
  *
  * <ul>
  *   <li>An instance asks once it has started, and gets a token above all that existed by then.
@@ -28,7 +29,9 @@ import org.apache.pekko.japi.function.Function2;
  *       expelled node may run no handler. So the successor asks after the token was drawn.
  * </ul>
  *
- * <p>Without node leases, or with a clock that is behind after a restore, the database can still refuse the current instance. The instance then fails, and gets a greater token at its next start. A running instance never changes its token, because the data that it has read may be stale.
+ * <p>Without node leases, or with a clock that is behind after a restore, the database can still
+ * refuse the current instance. The instance then fails, and gets a greater token at its next start.
+ * A running instance never changes its token, because the data that it has read may be stale.
  */
 final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);

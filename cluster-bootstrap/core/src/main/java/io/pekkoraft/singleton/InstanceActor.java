@@ -74,14 +74,19 @@ final class InstanceActor {
     return queue;
   }
 
-  /** Returns the stop message, or else a signal that persistent behaviors defer while they have stashed messages. */
+  /**
+   * Returns the stop message, or else a signal that persistent behaviors defer while they have
+   * stashed messages.
+   */
   static Object stopMessage(RaftSingletonActor<?> singleton) {
     return singleton.stopMessage().isPresent()
         ? singleton.stopMessage().get()
         : PoisonPill$.MODULE$;
   }
 
-  /** Defers the behavior's setup to the first message, so that the setup also waits for the lease. */
+  /**
+   * Defers the behavior's setup to the first message, so that the setup also waits for the lease.
+   */
   private static <M> Behavior<M> awaitingStart(RaftSingletonActor<M> singleton, long token) {
     Behavior<M> behavior =
         singleton.stopMessage().isPresent()

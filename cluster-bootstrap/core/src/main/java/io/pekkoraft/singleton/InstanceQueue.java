@@ -17,8 +17,10 @@ import org.apache.pekko.dispatch.UnboundedMailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
-* The mailbox of a singleton's instance. It hands out messages only while the lease is valid, and the first message starts the behavior. When the instance has stopped, the waiting messages that came through a proxy go back to this process's proxy. The others become dead letters.
-*/
+ * The mailbox of a singleton's instance. It hands out messages only while the lease is valid, and
+ * the first message starts the behavior. When the instance has stopped, the waiting messages that
+ * came through a proxy go back to this process's proxy. The others become dead letters.
+ */
 final class InstanceQueue extends PausableQueue {
   private enum Start {
     START

@@ -174,7 +174,8 @@ public final class RaftSingleton implements Extension {
             dispatcher);
     Runnable offer =
         () -> {
-          session.offer(sessionName, new SingletonHost.Callbacks(host, /* isPinned= */ followsPekko));
+          session.offer(
+              sessionName, new SingletonHost.Callbacks(host, /* isPinned= */ followsPekko));
           counters.markOffered();
         };
     if (followsPekko && MinimumMembers.isSet(system)) {

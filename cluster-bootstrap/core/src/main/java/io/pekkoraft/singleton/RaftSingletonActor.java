@@ -65,7 +65,8 @@ public final class RaftSingletonActor<M> {
               + name
               + "' cannot be the name of a singleton: use 1 to "
               + LONGEST_NAME
-              + " characters that are valid in an actor name, such as letters, digits, '-' and '_'");
+              + " characters that are valid in an actor name, such as letters, digits, '-' and"
+              + " '_'");
     }
     return new RaftSingletonActor<>(
         factory, name, Optional.empty(), Props.empty(), Optional.empty());

@@ -22,16 +22,22 @@ final class ShutdownForwarding {
   private static final int MAX_WAIT_STEPS = 4;
 
   /**
-   * The phases that can be delayed. A phase waits only if the instance has stopped before it begins. The first precedes the node's exit from a Pekko Cluster, and the second follows the wait for a slow instance.
+   * The phases that can be delayed. A phase waits only if the instance has stopped before it
+   * begins. The first precedes the node's exit from a Pekko Cluster, and the second follows the
+   * wait for a slow instance.
    *
-   * <p>The second phase waits again if messages are left, because during a migration from Pekko's singleton the next host becomes available only when this node exits.
+   * <p>The second phase waits again if messages are left, because during a migration from Pekko's
+   * singleton the next host becomes available only when this node exits.
    */
   private static final List<String> PHASES =
       List.of(
           CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
           CoordinatedShutdown.PhaseClusterExitingDone());
 
-  /** The phases in which an instance that still runs is stopped by force. The actor system would stop it too, but would close the connections before its messages could reach a successor. */
+  /**
+   * The phases in which an instance that still runs is stopped by force. The actor system would
+   * stop it too, but would close the connections before its messages could reach a successor.
+   */
   private static final List<String> LAST_PHASES =
       List.of(
           CoordinatedShutdown.PhaseClusterShutdown(),
@@ -102,7 +108,9 @@ final class ShutdownForwarding {
         : awaitEmptyProxy(step, MAX_WAIT_STEPS);
   }
 
-  /** Returns the polling interval: an election timeout, or less so that all steps fit in the phase. */
+  /**
+   * Returns the polling interval: an election timeout, or less so that all steps fit in the phase.
+   */
   private Duration step(Duration timeout) {
     Duration election = system.settings().config().getDuration("pekko-raft.election-timeout");
     return Duration.ofNanos(Math.min(election.toNanos(), timeout.toNanos() / (MAX_WAIT_STEPS + 1)));

@@ -91,7 +91,9 @@ final class SingletonCounters {
     return buffered.get() == 0;
   }
 
-  /** Counts a dropped message and publishes {@link Dropped}, which Pekko logs like a dead letter. */
+  /**
+   * Counts a dropped message and publishes {@link Dropped}, which Pekko logs like a dead letter.
+   */
   void dropped(Object message, ActorRef<?> recipient) {
     long sum = dropped.incrementAndGet();
     Adapter.toClassic(system)

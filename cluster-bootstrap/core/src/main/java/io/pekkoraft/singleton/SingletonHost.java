@@ -105,7 +105,9 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .build();
   }
 
-  /** Releases the tokens when the actor system ends. Children stop first, so no instance is left. */
+  /**
+   * Releases the tokens when the actor system ends. Children stop first, so no instance is left.
+   */
   private Behavior<Command> onEnd() {
     session.released(sessionName, token);
     session.released(sessionName, nextToken);

@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards each message for a singleton, unchanged and once, to the active instance, and buffers messages while no instance is known. The proxy relies on the session to report locations in order. It cannot order them by token, because tokens may start lower in a group that was formed again.
+ * Forwards each message for a singleton, unchanged and once, to the active instance, and buffers
+ * messages while no instance is known. The proxy relies on the session to report locations in
+ * order. It cannot order them by token, because tokens may start lower in a group that was formed
+ * again.
  *
  * <p>The backlog of an aborted instance can exceed Artery's send queue, so it is sent in batches.
  * Each batch waits for the reply to an {@link Identify}, which hosts of all versions answer.
@@ -45,7 +48,9 @@ final class SingletonProxy extends UntypedAbstractActor {
   /** Sent when a tenure of this process accepts no more messages. */
   record Ended(long token) {}
 
-  /** Starts a handover. It passes through the proxy so that it does not overtake earlier messages. */
+  /**
+   * Starts a handover. It passes through the proxy so that it does not overtake earlier messages.
+   */
   record HandOver(ActorRef tenure) implements NoSerializationVerificationNeeded {}
 
   /** A message from the mailbox of an aborted instance. */

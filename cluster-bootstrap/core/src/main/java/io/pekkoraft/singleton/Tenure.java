@@ -19,9 +19,12 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The parent of one singleton instance. A tenure lasts from the assignment of a token to this process until the instance has stopped.
+ * The parent of one singleton instance. A tenure lasts from the assignment of a token to this
+ * process until the instance has stopped.
  *
- * <p>The proxies of other processes send to this actor. Its path contains the token, so a late message cannot reach a later instance by accident. The tenure passes messages to the {@link InstanceQueue}, or to this process's proxy once the queue is closed.
+ * <p>The proxies of other processes send to this actor. Its path contains the token, so a late
+ * message cannot reach a later instance by accident. The tenure passes messages to the {@link
+ * InstanceQueue}, or to this process's proxy once the queue is closed.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
@@ -227,7 +230,11 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  /** Starts the stop timeout, without which a rebalancing could wait forever. For example, a behavior that handles all signals ignores the stop signal, or a behavior waits for a message that the proxies keep for its successor. The timeout starts again after a pause. */
+  /**
+   * Starts the stop timeout, without which a rebalancing could wait forever. For example, a
+   * behavior that handles all signals ignores the stop signal, or a behavior waits for a message
+   * that the proxies keep for its successor. The timeout starts again after a pause.
+   */
   private void limitDraining() {
     if (isDraining && !paused) {
       long phaseNanos =

@@ -10,7 +10,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 /**
  * Starts actors below {@code /user}, beside those of the application.
  *
- * <p>A terminating actor system waits for these actors, however long their handlers take, before it closes remoting and stops the actors below {@code /system}. So the session can renew an instance's lease until the instance has stopped, even after the shutdown's timeouts have expired.
+ * <p>A terminating actor system waits for these actors, however long their handlers take, before it
+ * closes remoting and stops the actors below {@code /system}. So the session can renew an
+ * instance's lease until the instance has stopped, even after the shutdown's timeouts have expired.
  */
 final class UserGuardian {
   private UserGuardian() {}

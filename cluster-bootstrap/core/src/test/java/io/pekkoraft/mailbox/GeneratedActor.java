@@ -22,7 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.dispatch.ControlMessage;
 import org.apache.pekko.pattern.Patterns;
 
-/** An actor that uses a random feature for each job, and records violations of Pekko's guarantees. */
+/**
+ * An actor that uses a random feature for each job, and records violations of Pekko's guarantees.
+ */
 final class GeneratedActor {
   enum Feature {
     TIMERS,

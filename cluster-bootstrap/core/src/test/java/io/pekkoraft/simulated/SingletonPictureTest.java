@@ -31,7 +31,10 @@ class SingletonPictureTest {
     STOP
   }
 
-  /** An application with a deliberate bug: its singleton writes from a scheduler job, which keeps running after the lease has ended. The writes are not fenced, so stale writes succeed. */
+  /**
+   * An application with a deliberate bug: its singleton writes from a scheduler job, which keeps
+   * running after the lease has ended. The writes are not fenced, so stale writes succeed.
+   */
   private static final class Stock {
     final Instances instances = Instances.of("stock");
     private long lastWriter;

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs a singleton under random faults. {@code -Draft.singleton.seeds=N} runs N seeds, and {@code -Draft.singleton.seed.first=S} sets the first seed. */
+/**
+ * Runs a singleton under random faults. {@code -Draft.singleton.seeds=N} runs N seeds, and {@code
+ * -Draft.singleton.seed.first=S} sets the first seed.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
 class SingletonSwarmTest {

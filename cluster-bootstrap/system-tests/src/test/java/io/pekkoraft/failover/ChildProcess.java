@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A child JVM with this JVM's class path. It prints {@link Report}s, reads commands from its standard input, and exits when that input is closed.
+ * A child JVM with this JVM's class path. It prints {@link Report}s, reads commands from its
+ * standard input, and exits when that input is closed.
  */
 public final class ChildProcess {
   private final RunningProgram process;
@@ -36,7 +37,8 @@ public final class ChildProcess {
   }
 
   /**
-   * @param wrapper a command prefix, such as {@code ip netns exec NAME}; it must exec the JVM, so that the process id stays the same
+   * @param wrapper a command prefix, such as {@code ip netns exec NAME}; it must exec the JVM, so
+   *     that the process id stays the same
    * @param options additional JVM options; {@code -cp} replaces the class path
    * @param log the file to which all output other than reports is appended
    * @param reports receives the reports in order, on a separate thread

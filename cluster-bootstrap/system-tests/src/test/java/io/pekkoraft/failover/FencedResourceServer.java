@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A process that serves fenced resources: it keeps the highest token for each resource, and refuses lower tokens. Its argument is the address to listen on. It reports its {@code port}, and then each {@code access} with time, token, instance, question, result and resource name.
+ * A process that serves fenced resources: it keeps the highest token for each resource, and refuses
+ * lower tokens. Its argument is the address to listen on. It reports its {@code port}, and then
+ * each {@code access} with time, token, instance, question, result and resource name.
  */
 public final class FencedResourceServer {
   private final Map<String, Long> highest = new HashMap<>();

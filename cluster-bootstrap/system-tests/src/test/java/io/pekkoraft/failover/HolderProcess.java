@@ -13,7 +13,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One process of {@link RollingHoldersIT}: a member that requests a lock and a leader latch when it reads a line of input. It has no shutdown code of its own. Its argument is its configuration.
+ * One process of {@link RollingHoldersIT}: a member that requests a lock and a leader latch when it
+ * reads a line of input. It has no shutdown code of its own. Its argument is its configuration.
  */
 public final class HolderProcess {
   /** Long enough that neither the lock nor the latch expires during the test. */

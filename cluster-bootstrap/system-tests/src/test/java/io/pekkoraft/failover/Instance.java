@@ -17,7 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The singleton actor, which answers {@link Question}s. If a fenced resource is configured, the actor accesses it for each question and reports the result.
+ * The singleton actor, which answers {@link Question}s. If a fenced resource is configured, the
+ * actor accesses it for each question and reports the result.
  */
 final class Instance extends AbstractBehavior<String> {
   /** The stop message. */

@@ -8,7 +8,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parent process's handle to a {@link SingletonNode}, valid across restarts of the node. Read its state only under the {@link Board}'s lock, or when the node sends no more reports.
+ * The parent process's handle to a {@link SingletonNode}, valid across restarts of the node. Read
+ * its state only under the {@link Board}'s lock, or when the node sends no more reports.
  */
 public final class NodeProcess {
   private final NodeArguments arguments;

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A machine-readable line that a child process prints for its parent, among its log output. Times are {@link System#nanoTime} values. On Linux all processes share that clock (CLOCK_MONOTONIC), even if they are suspended or in different network namespaces.
+ * A machine-readable line that a child process prints for its parent, among its log output. Times
+ * are {@link System#nanoTime} values. On Linux all processes share that clock (CLOCK_MONOTONIC),
+ * even if they are suspended or in different network namespaces.
  *
  * @param kind the type of the report
  * @param fields the values, which must not contain spaces

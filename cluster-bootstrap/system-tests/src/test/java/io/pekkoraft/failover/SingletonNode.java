@@ -12,7 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One of three processes that share a singleton {@link Instance}. Each process has a {@link User} that sends questions to the singleton. The process reads these commands from standard input:
+ * One of three processes that share a singleton {@link Instance}. Each process has a {@link User}
+ * that sends questions to the singleton. The process reads these commands from standard input:
  *
  * <ul>
  *   <li>{@code ask MILLIS}: sends questions at this interval; 0 stops them

@@ -117,7 +117,10 @@ public final class SingletonNodes implements AutoCloseable {
     return instances.size() == 1 ? Optional.of(instances.get(0)) : Optional.empty();
   }
 
-  /** Returns whether all nodes have reported. If the cluster is complete, adds their instances to the list. */
+  /**
+   * Returns whether all nodes have reported. If the cluster is complete, adds their instances to
+   * the list.
+   */
   private boolean answered(String id, List<String> instances) {
     if (!all().stream().allMatch(n -> n.standingId().equals(id) && !n.answeredBy().isEmpty())) {
       return false;
@@ -129,7 +132,9 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /**
-   * Tries to move the leadership to the instance's node if {@code host} is true, and otherwise away from it. Then waits like {@link #awaitSettled}. The transfer can fail, so check {@link NodeProcess#leads} afterwards.
+   * Tries to move the leadership to the instance's node if {@code host} is true, and otherwise away
+   * from it. Then waits like {@link #awaitSettled}. The transfer can fail, so check {@link
+   * NodeProcess#leads} afterwards.
    */
   public Optional<String> arrangeLeader(String instance, boolean host, Duration timeout)
       throws InterruptedException {
@@ -152,8 +157,7 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /** Starts all nodes, and tells them to send questions at the given interval. */
-  public void start(int askEveryMillis, Duration timeout)
-      throws IOException, InterruptedException {
+  public void start(int askEveryMillis, Duration timeout) throws IOException, InterruptedException {
     for (NodeProcess node : all()) {
       node.start();
     }

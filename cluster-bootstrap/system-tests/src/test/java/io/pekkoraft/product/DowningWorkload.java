@@ -20,14 +20,19 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a Cluster node in each process, with the real arbiter, agent and gate, and one gated actor. A node that ends restarts in the same process, so that the run's other operations are not disturbed. In some runs, one node leaves while its singleton is busy.
+ * Runs a Cluster node in each process, with the real arbiter, agent and gate, and one gated actor.
+ * A node that ends restarts in the same process, so that the run's other operations are not
+ * disturbed. In some runs, one node leaves while its singleton is busy.
  */
 final class DowningWorkload implements Workload {
   static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
   static final String CONFIG =
       "downing { mode = grant-only, stop-after = 3 s, heal-within = 3 s }\n";
 
-  /** Longer than the wait for an idle leaving node, and shorter than the removal margin despite clock drift. */
+  /**
+   * Longer than the wait for an idle leaving node, and shorter than the removal margin despite
+   * clock drift.
+   */
   private static final long BUSY_NANOS = 2_400_000_000L;
 
   private final Run run;
@@ -128,7 +133,10 @@ final class DowningWorkload implements Workload {
         && run.now() - leftNanos < BUSY_NANOS;
   }
 
-  /** Returns whether the node is in a separate Cluster. An operator would fix its seed nodes and restart it. */
+  /**
+   * Returns whether the node is in a separate Cluster. An operator would fix its seed nodes and
+   * restart it.
+   */
   private boolean isInSecondCluster(Instance own) {
     return own.is(State.WAITING)
         && alive().stream().anyMatch(one -> one.is(State.RUNNING))

@@ -11,7 +11,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, with a burst during the first pause. Each job restarts a timer and toggles a receive timeout, so stale timer messages are queued after a pause. Some instances need five seconds to stop at a shutdown.
+ * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, with a
+ * burst during the first pause. Each job restarts a timer and toggles a receive timeout, so stale
+ * timer messages are queued after a pause. Some instances need five seconds to stop at a shutdown.
  */
 final class SingletonInstance {
   static final String STOP = "stop";

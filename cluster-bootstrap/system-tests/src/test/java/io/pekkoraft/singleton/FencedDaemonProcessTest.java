@@ -90,7 +90,9 @@ class FencedDaemonProcessTest {
   }
 
   /**
-   * Blocks the second sale's transaction after it has stored its offset, until another transaction stores an offset. The first sale would prove nothing, because two inserts of the offset row conflict even without fencing.
+   * Blocks the second sale's transaction after it has stored its offset, until another transaction
+   * stores an offset. The first sale would prove nothing, because two inserts of the offset row
+   * conflict even without fencing.
    */
   private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(

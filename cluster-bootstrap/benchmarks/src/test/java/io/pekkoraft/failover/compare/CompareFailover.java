@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Prints how long a singleton is unavailable after {@code kill -9} or SIGTERM of its host, for each {@link Variant}. Three JVMs run on this machine, and each sends a request every few milliseconds. */
+/**
+ * Prints how long a singleton is unavailable after {@code kill -9} or SIGTERM of its host, for each
+ * {@link Variant}. Three JVMs run on this machine, and each sends a request every few milliseconds.
+ */
 public final class CompareFailover {
   private static final String USAGE =
       """

@@ -80,8 +80,7 @@ final class Failovers {
       victim.child().terminate();
     }
     if (!board.await(() -> survivors.stream().allMatch(s -> another(s, instance)), TIMEOUT)) {
-      throw new IllegalStateException(
-          "no other instance within " + TIMEOUT + ": see " + directory);
+      throw new IllegalStateException("no other instance within " + TIMEOUT + ": see " + directory);
     }
     long took =
         survivors.stream().mapToLong(NodeProcess::answeredNanos).max().orElseThrow() - signalled;

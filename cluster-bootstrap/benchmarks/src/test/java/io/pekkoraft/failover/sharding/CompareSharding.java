@@ -17,7 +17,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Prints how long persistent entities and projections are unavailable after a failure, for each {@link Downing}. The failure is {@code kill -9}, or a process that stays frozen. */
+/**
+ * Prints how long persistent entities and projections are unavailable after a failure, for each
+ * {@link Downing}. The failure is {@code kill -9}, or a process that stays frozen.
+ */
 public final class CompareSharding {
   private static final String USAGE =
       """

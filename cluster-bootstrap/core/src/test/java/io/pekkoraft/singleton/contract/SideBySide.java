@@ -44,7 +44,10 @@ final class SideBySide implements AutoCloseable {
     await(what, observed, form -> expected);
   }
 
-  /** Waits until all forms show their expected values at the same moment. A form that must not change is therefore observed until the other forms have changed. */
+  /**
+   * Waits until all forms show their expected values at the same moment. A form that must not
+   * change is therefore observed until the other forms have changed.
+   */
   <T> void differs(Difference row, Function<FormCluster, T> observed, Function<Form, T> expected) {
     await(row.situation(), observed, expected);
   }

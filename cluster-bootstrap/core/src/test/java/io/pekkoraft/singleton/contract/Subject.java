@@ -161,7 +161,9 @@ final class Subject {
       return this;
     }
 
-    /** Blocks, and then starts a timer and a watch whose messages queue up after the waiting ones. */
+    /**
+     * Blocks, and then starts a timer and a watch whose messages queue up after the waiting ones.
+     */
     private void holdAndArm() {
       released.join();
       ActorRef<String> child = getContext().spawnAnonymous(Behaviors.empty());

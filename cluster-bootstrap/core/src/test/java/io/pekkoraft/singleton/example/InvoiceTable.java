@@ -20,7 +20,8 @@ public final class InvoiceTable {
   }
 
   /**
-   * Simulates {@code UPDATE invoice SET last_number = last_number + 1, token = :token WHERE token <= :token}. Throws if no row matches, which means that another instance has taken over.
+   * Simulates {@code UPDATE invoice SET last_number = last_number + 1, token = :token WHERE token
+   * <= :token}. Throws if no row matches, which means that another instance has taken over.
    */
   public synchronized long next(long callerToken) {
     if (unavailable) {

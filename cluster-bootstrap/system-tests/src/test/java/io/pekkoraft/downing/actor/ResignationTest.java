@@ -23,7 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the last shutdown phases of node "a", with real members, arbiters and agents on virtual time. */
+/**
+ * Tests the last shutdown phases of node "a", with real members, arbiters and agents on virtual
+ * time.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ResignationTest {

@@ -26,7 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the real {@link AgentActor} without Pekko Cluster, for single-threaded tests. The test delivers gossip by calling {@link #hear}, and a downed node is removed at once.
+ * Runs the real {@link AgentActor} without Pekko Cluster, for single-threaded tests. The test
+ * delivers gossip by calling {@link #hear}, and a downed node is removed at once.
  */
 public final class StandInClusterNode implements ClusterMembership {
   private enum Gossip implements DeadLetterSuppression {

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares our singleton with Pekko's in real processes. It counts lost messages, cancelled timers that fired, and work done after a successor started. It needs an idle machine: {@code mvn -pl :system-tests -am verify
- * -Dtest=None -Dit.test=BusySingletonIT}.
+ * Compares our singleton with Pekko's in real processes. It counts lost messages, cancelled timers
+ * that fired, and work done after a successor started. It needs an idle machine: {@code mvn -pl
+ * :system-tests -am verify -Dtest=None -Dit.test=BusySingletonIT}.
  */
 @Tag("extended")
 @Tag("downing")

@@ -20,7 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * One of the two clusters of {@link ResolverComparisonIT}: three nodes with their own network and database. Its methods inject the faults.
+ * One of the two clusters of {@link ResolverComparisonIT}: three nodes with their own network and
+ * database. Its methods inject the faults.
  *
  * <p>Before each fault, every node has a third of the entities and projections. The {@link #leader}
  * leads the groups and is also the oldest node, so it has the singletons and shard coordinators.
@@ -117,7 +118,8 @@ final class ComparedCluster implements AutoCloseable {
     IDS.stream()
         .filter(id -> !cluster.process(id).isAlive() && cluster.process(id).exitCode() == 0)
         .forEach(id -> defects.add(id + " has ended with the exit code 0"));
-    Map<Loss, Long> losses = trace.losses(IDS.stream().filter(id -> !faulted.contains(id)).toList());
+    Map<Loss, Long> losses =
+        trace.losses(IDS.stream().filter(id -> !faulted.contains(id)).toList());
     losses.put(Loss.REPEATED_EVENTS, repeatedEvents(JdbcProjections.STOCK) - repeatedBefore);
 
     return new Outcome(losses, defects);
@@ -172,7 +174,9 @@ final class ComparedCluster implements AutoCloseable {
     cluster.process(node).end();
   }
 
-  /** Delays the nodes' outgoing packets for 40 s, longer than a paused node waits before it stops. */
+  /**
+   * Delays the nodes' outgoing packets for 40 s, longer than a paused node waits before it stops.
+   */
   void congest(Congestion congestion, List<String> nodes) {
     if (nodes.size() < IDS.size()) {
       faulted.addAll(nodes);
@@ -194,7 +198,8 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * Drops packets until {@link #heal} or the end of the fault. The two given nodes have the numbers 0 and 1 in the {@link Cut}.
+   * Drops packets until {@link #heal} or the end of the fault. The two given nodes have the numbers
+   * 0 and 1 in the {@link Cut}.
    */
   void cut(Cut shape, String first, String second) throws IOException {
     List<String> order = Stream.concat(Stream.of(first, second), IDS.stream()).distinct().toList();
@@ -220,7 +225,9 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * Restores the disks' speed once all entities have answered. With slow disks, persistent entities get requests faster than they can store them, and the growing queues would amplify random differences in the journal's election time.
+   * Restores the disks' speed once all entities have answered. With slow disks, persistent entities
+   * get requests faster than they can store them, and the growing queues would amplify random
+   * differences in the journal's election time.
    */
   void endSlowDisksAfterAnswersSince(long nanos) {
     await("all entities answer", () -> trace.answers(cluster.running(), ENTITIES, nanos));

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Delays all outgoing packets of some nodes without dropping any. It rate-limits each node's link and keeps the link's queue filled, which works on a kernel without netem. Needs python3.
+ * Delays all outgoing packets of some nodes without dropping any. It rate-limits each node's link
+ * and keeps the link's queue filled, which works on a kernel without netem. Needs python3.
  *
  * @param delay the time that a packet waits in the queue
  * @param rise the ramp-up time of the delay; a sudden delay causes an election

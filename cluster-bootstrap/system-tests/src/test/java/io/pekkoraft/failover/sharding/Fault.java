@@ -26,7 +26,8 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
     SLOW_LEADER("(1)", 7_000),
 
     /**
-     * With either provider, a write can time out during the journal's election. A paused entity starts no further write, so it loses at most one.
+     * With either provider, a write can time out during the journal's election. A paused entity
+     * starts no further write, so it loses at most one.
      */
     OPEN_WRITES("(1)", ComparedCluster.SHARDS + 1),
 

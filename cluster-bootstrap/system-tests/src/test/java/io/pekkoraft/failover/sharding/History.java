@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Checks that the instances of an entity never overlap, and that no confirmed event is lost. The reports of one instance must arrive in order. Thread-safe.
+ * Checks that the instances of an entity never overlap, and that no confirmed event is lost. The
+ * reports of one instance must arrive in order. Thread-safe.
  */
 final class History {
   /**
@@ -88,7 +89,9 @@ final class History {
     return violations(this::wasFrozenInside);
   }
 
-  /** Like {@link #violations()}, but allows any delay between dequeuing a message and handling it. */
+  /**
+   * Like {@link #violations()}, but allows any delay between dequeuing a message and handling it.
+   */
   synchronized List<String> violationsOnAnyMachine() {
     return violations(instance -> true);
   }

@@ -33,7 +33,10 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 final class JdbcProjections {
   static final String STOCK = "stock";
 
-  /** Fenced projections need the coordination group, so they do not run with the Split Brain Resolver. */
+  /**
+   * Fenced projections need the coordination group, so they do not run with the Split Brain
+   * Resolver.
+   */
   static final String FENCED = "fenced";
 
   static final int INSTANCES = 3;

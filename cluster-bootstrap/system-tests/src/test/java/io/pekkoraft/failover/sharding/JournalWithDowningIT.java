@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes with sharded, event-sourced entities, the replicated journal and downing, all
  * with their default timeouts. Under continuous writes, a leader is killed, frozen and cut off.
- * Each fault lasts until the other two nodes serve all entities, which takes 45 s after a freeze or a cut.
+ * Each fault lasts until the other two nodes serve all entities, which takes 45 s after a freeze or
+ * a cut.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the relays read /proc")
@@ -36,7 +37,8 @@ class JournalWithDowningIT {
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
 
   /**
-   * The limit of pending writes per entity and node. Without it, a slow machine never clears the backlog of a fault.
+   * The limit of pending writes per entity and node. Without it, a slow machine never clears the
+   * backlog of a fault.
    */
   private static final int OPEN_WRITES = 4;
 
@@ -113,7 +115,9 @@ class JournalWithDowningIT {
     awaitAllServe();
   }
 
-  /** Restarts exited nodes, and waits until each node reaches all entities and hosts a working one. */
+  /**
+   * Restarts exited nodes, and waits until each node reaches all entities and hosts a working one.
+   */
   private void awaitAllServe() throws IOException, InterruptedException {
     cluster.settle();
     int size = cluster.ledger.size();
@@ -135,7 +139,10 @@ class JournalWithDowningIT {
     assertThat(cluster.running()).as("until %s; the logs are in %s", what, logs).containsAll(nodes);
   }
 
-  /** Asserts that no instance overlapped its successor, or confirmed an event that the successor lacks. */
+  /**
+   * Asserts that no instance overlapped its successor, or confirmed an event that the successor
+   * lacks.
+   */
   private void checkInstances() {
     assertThat(cluster.history.violationsOnAnyMachine()).as("the logs are in %s", logs).isEmpty();
   }

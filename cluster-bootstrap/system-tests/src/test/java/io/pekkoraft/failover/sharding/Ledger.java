@@ -30,7 +30,8 @@ final class Ledger {
   }
 
   /**
-   * Returns the entities that have confirmed an event on one of the nodes, ignoring the first {@code size} confirmations.
+   * Returns the entities that have confirmed an event on one of the nodes, ignoring the first
+   * {@code size} confirmations.
    */
   synchronized Set<String> entitiesSince(int size, List<String> nodes) {
     return confirmations.subList(size, size()).stream()

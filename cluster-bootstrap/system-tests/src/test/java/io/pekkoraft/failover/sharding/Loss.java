@@ -14,9 +14,7 @@ enum Loss {
 
   REPEATED_EVENTS("Events twice"),
 
-  /**
-   * Streams of the singleton that were still running after its successor had started.
-   */
+  /** Streams of the singleton that were still running after its successor had started. */
   STREAMS("Streams twice"),
 
   /** Instances that have ended without their stop message. */
@@ -25,7 +23,10 @@ enum Loss {
   /** The longest time in milliseconds until an entity answered a request, or a later request. */
   WAIT("Longest wait (s)"),
 
-  /** Like {@link #WAIT}, but only for requests from healthy nodes to plain entities on healthy nodes. */
+  /**
+   * Like {@link #WAIT}, but only for requests from healthy nodes to plain entities on healthy
+   * nodes.
+   */
   WAIT_ELSEWHERE("On healthy nodes (s)");
 
   final String heading;

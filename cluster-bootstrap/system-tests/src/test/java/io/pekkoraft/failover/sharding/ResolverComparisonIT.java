@@ -120,7 +120,9 @@ class ResolverComparisonIT {
   }
 
   /**
-   * Returns by how much a count may exceed the resolver's. Counts that grow with time get the equivalent of {@link #TOLERANCE}, but only if the resolver has such losses too. A lost entity also qualifies for lost messages, because Pekko can drop messages whenever an entity moves.
+   * Returns by how much a count may exceed the resolver's. Counts that grow with time get the
+   * equivalent of {@link #TOLERANCE}, but only if the resolver has such losses too. A lost entity
+   * also qualifies for lost messages, because Pekko can drop messages whenever an entity moves.
    */
   private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
     long millis = TOLERANCE.toMillis();
@@ -137,7 +139,9 @@ class ResolverComparisonIT {
     };
   }
 
-  /** Runs the step on both clusters. Waits for both even if one fails, so that faults never overlap. */
+  /**
+   * Runs the step on both clusters. Waits for both even if one fails, so that faults never overlap.
+   */
   private <T> List<T> onBothSides(Step<T> step) throws Exception {
     List<Callable<T>> tasks = new ArrayList<>();
     for (ComparedCluster side : sides) {

@@ -47,7 +47,9 @@ final class ShardedCluster implements AutoCloseable {
       """;
 
   /**
-   * Turns off the failure detector's heartbeat history. The detector waits longer when past heartbeats have varied, so after earlier faults the two Clusters would detect the same cut seconds apart.
+   * Turns off the failure detector's heartbeat history. The detector waits longer when past
+   * heartbeats have varied, so after earlier faults the two Clusters would detect the same cut
+   * seconds apart.
    */
   private static final String STEADY = "pekko.cluster.failure-detector.max-sample-size = 1\n";
 
@@ -141,7 +143,8 @@ final class ShardedCluster implements AutoCloseable {
   /**
    * Makes the nodes run everything that {@link ResolverComparisonIT} needs.
    *
-   * @param listener receives the reports that this class does not handle, and {@code ended} after a process's last report
+   * @param listener receives the reports that this class does not handle, and {@code ended} after a
+   *     process's last report
    */
   void compareWith(String databaseUrl, BiConsumer<String, Report> listener) {
     this.database = databaseUrl;
@@ -288,7 +291,9 @@ final class ShardedCluster implements AutoCloseable {
     return process(id).isAlive() && view(id).membersHash() != 0;
   }
 
-  /** Returns whether each node has reported, after the given time, that exactly these nodes are up. */
+  /**
+   * Returns whether each node has reported, after the given time, that exactly these nodes are up.
+   */
   boolean isOneCluster(List<String> nodes, long sinceNanos) {
     return nodes.stream()
         .map(this::view)
@@ -353,7 +358,10 @@ final class ShardedCluster implements AutoCloseable {
         () -> "The logs are in " + directory);
   }
 
-  /** Reads all entities from each node. Returns the time of the last answer, or empty if a node exited. */
+  /**
+   * Reads all entities from each node. Returns the time of the last answer, or empty if a node
+   * exited.
+   */
   OptionalLong sweep(List<String> nodes) throws InterruptedException {
     return askAll(nodes, "sweep", "all entities answer");
   }

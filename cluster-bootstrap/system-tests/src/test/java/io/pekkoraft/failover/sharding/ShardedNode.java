@@ -65,7 +65,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
  *   <li>{@code read ID}: reports each event of the journal as {@code stored}, and then {@code
  *       swept}
- *   <li>{@code write MILLIS OPEN}: writes events at this interval, without retries. An entity with OPEN pending writes gets only one per second. {@code write 0} stops the writes
+ *   <li>{@code write MILLIS OPEN}: writes events at this interval, without retries. An entity with
+ *       OPEN pending writes gets only one per second. {@code write 0} stops the writes
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
  *   <li>{@code yield 0 NODE}: hands the groups that it leads to the node
  *   <li>{@code slow MILLIS}: delays each flush of a {@link SlowDisk}
@@ -299,7 +300,8 @@ public final class ShardedNode {
   }
 
   /**
-   * Slows writes to one per second when too many are pending. They never stop entirely, because a stale instance is detected only when it gets a write. Their timeout bounds the backlog.
+   * Slows writes to one per second when too many are pending. They never stop entirely, because a
+   * stale instance is detected only when it gets a write. Their timeout bounds the backlog.
    */
   private void writeThrottled(int open) {
     long number = writes.getAndIncrement();

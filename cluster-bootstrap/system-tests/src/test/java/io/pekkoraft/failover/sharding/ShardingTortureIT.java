@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 
-  /** Fault durations near the shortened timeouts for stopping, expelling and resolving a partial cut. */
+  /**
+   * Fault durations near the shortened timeouts for stopping, expelling and resolving a partial
+   * cut.
+   */
   private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
 
   private final List<String> ids = ShardedCluster.ids(NODES);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Wraps the gated mailbox, and records when each message is dequeued. The clock is read before the gate checks the lease, so the recorded time is within the lease even if the thread freezes.
+ * Wraps the gated mailbox, and records when each message is dequeued. The clock is read before the
+ * gate checks the lease, so the recorded time is within the lease even if the thread freezes.
  */
 public final class TimedMailbox
     implements MailboxType, ProducesMessageQueue<TimedMailbox.TimedQueue> {
@@ -30,7 +31,9 @@ public final class TimedMailbox
     gated = new GatedMailbox(settings, config);
   }
 
-  /** Returns the time at which the calling actor dequeued its current message; empty without a gate. */
+  /**
+   * Returns the time at which the calling actor dequeued its current message; empty without a gate.
+   */
   static OptionalLong takenNanos(ActorPath actor) {
     Taken taken = TAKEN.get();
     return taken != null && taken.actor().equals(actor)

@@ -66,7 +66,10 @@ final class Trace {
     endedProcesses = 0;
   }
 
-  /** Marks a node as frozen. If it exits, its requests are ignored, because its own freeze delayed them. */
+  /**
+   * Marks a node as frozen. If it exits, its requests are ignored, because its own freeze delayed
+   * them.
+   */
   synchronized void freezes(String node) {
     frozen.add(node);
   }
@@ -132,7 +135,9 @@ final class Trace {
         .toList();
   }
 
-  /** Returns whether every entity has answered every sender for a request made after the given time. */
+  /**
+   * Returns whether every entity has answered every sender for a request made after the given time.
+   */
   synchronized boolean answers(List<String> senders, List<String> entities, long sinceNanos) {
     return senders.stream()
         .flatMap(sender -> entities.stream().map(entity -> route(sender, entity)))
@@ -156,7 +161,8 @@ final class Trace {
     losses.put(Loss.ENTITIES, ended.stream().filter(before::contains).count());
     losses.put(Loss.MESSAGES, all.stream().mapToLong(Trace::lostMessages).sum());
     losses.put(Loss.STREAMS, streams.entrySet().stream().filter(this::ranTooLong).count());
-    losses.put(Loss.STOP_MESSAGES, ended.stream().filter(instance -> !instance.gotStopMessage).count());
+    losses.put(
+        Loss.STOP_MESSAGES, ended.stream().filter(instance -> !instance.gotStopMessage).count());
     losses.put(Loss.WAIT, all.stream().mapToLong(Trace::longestWaitMillis).max().orElse(0));
     losses.put(
         Loss.WAIT_ELSEWHERE,

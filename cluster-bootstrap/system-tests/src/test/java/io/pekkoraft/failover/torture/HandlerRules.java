@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the reports of the instances and the resource for two instances that were active at once. The guarantee does not cover a handler that was frozen midway, or that ran longer than {@code handler-grace}. Such a handler is only counted, but the resource must refuse its stale token.
+ * Checks the reports of the instances and the resource for two instances that were active at once.
+ * The guarantee does not cover a handler that was frozen midway, or that ran longer than {@code
+ * handler-grace}. Such a handler is only counted, but the resource must refuse its stale token.
  */
 final class HandlerRules {
   private final Duration grace;
@@ -81,7 +83,9 @@ final class HandlerRules {
   }
 
   /**
-   * Returns the handlers that may have been frozen between the mailbox's lease check and their first statement. Only the first handler after a freeze qualifies, and only if no handler was running during that freeze.
+   * Returns the handlers that may have been frozen between the mailbox's lease check and their
+   * first statement. Only the first handler after a freeze qualifies, and only if no handler was
+   * running during that freeze.
    */
   private Set<Handled> atTheGate(List<Handled> handlers, List<Freeze> freezes) {
     Set<Handled> all = new HashSet<>();
@@ -133,7 +137,8 @@ final class HandlerRules {
   }
 
   /**
-   * Allows one handler per instance to find its lease expired, because the lease can expire just after the mailbox has checked it. The mailbox must hold back the next message.
+   * Allows one handler per instance to find its lease expired, because the lease can expire just
+   * after the mailbox has checked it. The mailbox must hold back the next message.
    */
   private void lease(List<Handled> handlers) {
     Map<String, List<Handled>> without = new HashMap<>();
@@ -148,7 +153,8 @@ final class HandlerRules {
   }
 
   /**
-   * @param node a node that was cut off from all others during the interval, in at least one direction
+   * @param node a node that was cut off from all others during the interval, in at least one
+   *     direction
    * @param lease the maximum duration of a lease
    */
   void cutOff(List<Handled> handlers, String node, long from, long until, Duration lease) {

@@ -15,9 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A test network with one Linux network namespace per node. A hub namespace holds the bridge that connects the nodes, and runs the fenced resource and the clients. The machine's own network is not affected. Needs root.
+ * A test network with one Linux network namespace per node. A hub namespace holds the bridge that
+ * connects the nodes, and runs the fenced resource and the clients. The machine's own network is
+ * not affected. Needs root.
  *
- * <p>Each node has two addresses. Its peer address can be cut off or changed, and its client address is fixed and always reachable.
+ * <p>Each node has two addresses. Its peer address can be cut off or changed, and its client
+ * address is fixed and always reachable.
  */
 public final class Namespaces implements AutoCloseable {
   private static final String PREFIX = "pekkoraft-";
@@ -171,9 +174,7 @@ public final class Namespaces implements AutoCloseable {
     return List.of("ip", "netns", "exec", namespace, "sh", "-c", script, hostsFile.toString());
   }
 
-  /**
-   * Drops all packets in one direction, by sending them to an unused MAC address.
-   */
+  /** Drops all packets in one direction, by sending them to an unused MAC address. */
   public void cut(String from, String to) throws IOException {
     ip(
         "-n "

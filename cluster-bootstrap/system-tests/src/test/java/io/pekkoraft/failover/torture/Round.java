@@ -9,7 +9,8 @@ import java.util.Locale;
  * @param host the id of the node that ran the instance before the fault
  * @param led true if that node led the group
  * @param time how long the fault lasted
- * @param movedTo the id of the node where the next instance started; empty if the singleton did not move
+ * @param movedTo the id of the node where the next instance started; empty if the singleton did not
+ *     move
  * @param takeoverNanos the time from the fault until the next instance started; 0 if none did
  * @param terms by how much the term rose
  */

@@ -29,7 +29,9 @@ final class Torture implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Allows for two leader changes, because the first new leader may be affected by the fault too. */
+  /**
+   * Allows for two leader changes, because the first new leader may be affected by the fault too.
+   */
   private static final int MAX_TERMS_PER_ROUND = 4;
 
   private final Variant variant;
@@ -81,7 +83,8 @@ final class Torture implements AutoCloseable {
   /**
    * Injects one fault, waits for recovery, and checks the reports.
    *
-   * @throws IllegalStateException if the nodes do not recover. The violation is also recorded in {@link #rules}, and no further round can run
+   * @throws IllegalStateException if the nodes do not recover. The violation is also recorded in
+   *     {@link #rules}, and no further round can run
    */
   Round round(int number, Kind kind, Duration time, SplittableRandom random)
       throws IOException, InterruptedException {
@@ -130,12 +133,16 @@ final class Torture implements AutoCloseable {
       return instance.get();
     }
     check(Optional.empty());
-    String why = "not all users are answered by one instance within " + recoveryTimeout.toSeconds() + " s";
+    String why =
+        "not all users are answered by one instance within " + recoveryTimeout.toSeconds() + " s";
     rules.broken(Rule.BACK, why);
     throw new IllegalStateException(why + "; logs in " + directory);
   }
 
-  /** Restarts exited processes. A downed Cluster node exits by design, but with Raft an exit is a violation. */
+  /**
+   * Restarts exited processes. A downed Cluster node exits by design, but with Raft an exit is a
+   * violation.
+   */
   private void revive() throws IOException, InterruptedException {
     for (NodeProcess node : nodes.all()) {
       if (!node.child().isAlive()) {

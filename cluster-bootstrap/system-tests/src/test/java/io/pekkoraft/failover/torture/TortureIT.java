@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a few rounds of {@link TortureSingleton}. It cuts links only if namespaces are available. */
+/**
+ * Runs a few rounds of {@link TortureSingleton}. It cuts links only if namespaces are available.
+ */
 @Tag("extended")
 @Tag("downing")
 class TortureIT {

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeatedly freezes a singleton's process and cuts network links, while three nodes send requests and the singleton uses a fenced resource. Exits with code 1 if one of the {@link HandlerRules} is violated.
+ * Repeatedly freezes a singleton's process and cuts network links, while three nodes send requests
+ * and the singleton uses a fenced resource. Exits with code 1 if one of the {@link HandlerRules} is
+ * violated.
  */
 public final class TortureSingleton {
   private static final String USAGE =

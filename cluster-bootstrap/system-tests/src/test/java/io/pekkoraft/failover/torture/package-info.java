@@ -1,5 +1,6 @@
 /**
- * Freezes processes and cuts links, and checks that a singleton never has two active instances. Start at {@link TortureSingleton}; the rules are in {@link HandlerRules}.
+ * Freezes processes and cuts links, and checks that a singleton never has two active instances.
+ * Start at {@link TortureSingleton}; the rules are in {@link HandlerRules}.
  */
 @NullMarked
 package io.pekkoraft.failover.torture;
