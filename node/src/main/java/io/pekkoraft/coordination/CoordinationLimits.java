@@ -3,48 +3,45 @@ package io.pekkoraft.coordination;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The rules for names, and the limits on their number. They are checked where input enters. */
+/** Limits and input validation for names, owners and lease durations. */
 @InternalApi
 public final class CoordinationLimits {
-  /** Characters of a name. */
   public static final int MAX_NAME_CHARACTERS = 255;
 
-  /** UTF-8 bytes of the text that says for whom a lease is. */
+  /** The maximum length of a lease's owner, in UTF-8 bytes. */
   public static final int MAX_OWNER_BYTES = 512;
 
-  /** UTF-8 bytes of a session's name, which is an address. */
+  /** The maximum length of a session's address, in UTF-8 bytes. */
   public static final int MAX_SESSION_NAME_BYTES = 512;
 
-  /** UTF-8 bytes of the path of an instance. */
+  /** The maximum length of an actor path, in UTF-8 bytes. */
   public static final int MAX_PATH_BYTES = 1024;
 
-  /** Names in the whole table. */
   public static final int MAX_TABLE_NAMES = 10_000;
 
-  /** Names that one session offers, watches or acquires, in all. */
+  /** The maximum total of names that one session offers, watches or acquires. */
   public static final int MAX_SESSION_NAMES = 1000;
 
-  /** A session's wishes may have about so many bytes: a ping has to fit into a frame of Artery. */
+  /** The approximate size limit of a session's {@link Wishes}, so that a ping fits into an Artery frame. */
   public static final int MAX_WISHES_BYTES = 160 * 1024;
 
-  /** The shortest time to live of a lease: what is below would be nothing, with the drift off. */
+  /** The shortest time to live. A shorter one could round to zero after the deduction for clock drift. */
   public static final long MIN_TIME_TO_LIVE_NANOS = 1_000_000;
 
   /** The longest time to live of a lease: a day. */
   public static final long MAX_TIME_TO_LIVE_NANOS = 86_400_000_000_000L;
 
   /**
-   * The latest time of day that a token is made of, in the year 2112. As many tokens again are left
-   * below 2^53, up to which JSON and JavaScript tell all whole numbers apart.
+   * The latest timestamp that is used as a token, in the year 2112. This leaves 2^52 further tokens below 2^53, the limit of exact integers in JSON and JavaScript.
    */
   public static final long MAX_TIME_OF_DAY_MICROS = 1L << 52;
 
-  /** What a decoder puts where the bytes are not UTF-8. */
+  /** The replacement character that decoders produce for invalid UTF-8. */
   static final char NOT_UTF_8 = '\uFFFD';
 
   private CoordinationLimits() {}
 
-  /** True for 1 to 255 printable characters of ASCII, the space not being one of them. */
+  /** Returns true for 1 to 255 printable ASCII characters without spaces. */
   public static boolean isName(String name) {
     if (name.isEmpty() || name.length() > MAX_NAME_CHARACTERS) {
       return false;
@@ -60,7 +57,7 @@ public final class CoordinationLimits {
 
   /**
    * @return {@code name}
-   * @throws IllegalArgumentException if {@link #isName} says no
+   * @throws IllegalArgumentException if {@link #isName} returns false
    */
   public static String checkName(String name) {
     if (!isName(name)) {
@@ -76,7 +73,7 @@ public final class CoordinationLimits {
 
   /**
    * @return {@code owner}
-   * @throws IllegalArgumentException if it is too long, or nothing that UTF-8 can carry
+   * @throws IllegalArgumentException if the owner is too long or contains the replacement character
    */
   public static String checkOwner(String owner) {
     int bytes = owner.getBytes(StandardCharsets.UTF_8).length;

@@ -3,6 +3,6 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.InternalApi;
 
-/** What sessions and coordinators say to each other. */
+/** A message between a session and a coordinator. */
 @InternalApi
 public sealed interface CoordinationMessage extends DeadLetterSuppression permits Ping, Pong {}

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * session gets or loses a name; the table only ensures that of two contradicting decisions just one
  * takes effect.
  *
- * <p>{@link #view} may be asked by any thread while commands are applied.
+ * <p>Any thread may call {@link #view} while commands are applied.
  */
 @InternalApi
 public final class CoordinationTable implements SystemMachine {
@@ -29,7 +29,7 @@ public final class CoordinationTable implements SystemMachine {
   private long appliedIndex;
   private long lastToken;
 
-  /** Made when somebody asks: a member that catches up would make one per command in vain. */
+  /** Created lazily, so that a member that catches up does not copy the table for each command. */
   private @Nullable TableView view;
 
   @Override
@@ -37,7 +37,7 @@ public final class CoordinationTable implements SystemMachine {
     return GroupPolicy.COORDINATION;
   }
 
-  /** At least as new as the last command that anybody was told the result of. */
+  /** Returns an immutable view that includes every command applied so far. */
   public TableView view() {
     synchronized (lock) {
       TableView present = view;
@@ -50,9 +50,7 @@ public final class CoordinationTable implements SystemMachine {
   }
 
   /**
-   * Bytes that are no command are refused on every member alike: a client that can propose must not
-   * be able to stop the group. A newer version of a command is not written before all members know
-   * it.
+   * Applies a command. Every member rejects malformed bytes with the same result, so that a client cannot stop the group. A new command version is written only once all members support it.
    *
    * @return a {@link TableResult}
    */

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * for each name.
  */
 final class Decisions {
-  /** Changes nothing; no token is so high. */
+  /** A no-op command: no name ever has this token. */
   private static final Remove BARRIER = new Remove("!", 1L << 61);
 
-  /** A decision on its way, or whose fate is unknown. */
+  /** A proposal that is in flight, or whose outcome is unknown. */
   private static final class Pending {
     final TableProposal proposal;
     final @Nullable SessionId withheld;
@@ -33,12 +33,12 @@ final class Decisions {
   private final NavigableMap<String, Pending> pending = new TreeMap<>();
   private long proposed;
 
-  /** Another term: what was decided in the one before takes effect before anything of this one. */
+  /** Forgets all proposals at a new term. Earlier ones cannot be applied after those of the new term. */
   void clear() {
     pending.clear();
   }
 
-  /** Until it is applied, what somebody else proposed in this term may be on its way. */
+  /** Adds a barrier. Once it is applied, no proposal of a previous coordinator in this term is still in flight. */
   void awaitAllBefore(long term) {
     pending.put(BARRIER.name(), new Pending(new TableProposal(++proposed, term, BARRIER), null));
   }
@@ -48,7 +48,7 @@ final class Decisions {
   }
 
   /**
-   * @param withheld from whom something is taken; null if it gave it back, or nobody has it
+   * @param withheld the session whose grant is revoked, or null if the name is free or was released
    */
   TableProposal propose(long term, TableCommand command, @Nullable SessionId withheld) {
     Pending decision = new Pending(new TableProposal(++proposed, term, command), withheld);
@@ -57,7 +57,7 @@ final class Decisions {
     return decision.proposal;
   }
 
-  /** Those whose fate is unknown, and the barrier: to be proposed now. */
+  /** Returns the proposals to submit now: the barrier, and retries after an unknown outcome. */
   List<TableProposal> again() {
     List<TableProposal> proposals = new ArrayList<>();
     for (Pending decision : pending.values()) {
@@ -69,7 +69,7 @@ final class Decisions {
     return proposals;
   }
 
-  /** Returns false if it is not known here, as one of an earlier term. */
+  /** Records an outcome. Returns false if the proposal is not pending, such as one of an earlier term. */
   boolean settled(TableProposal proposal, Fate fate) {
     String name = proposal.command().name();
     Pending decision = pending.get(name);
@@ -82,8 +82,8 @@ final class Decisions {
     if (!barrierFailed && (fate == Fate.APPLIED || !decision.unsure)) {
       pending.remove(name);
     }
-    // Else it may be in the log. Proposed again it cannot take effect twice, as the token would be
-    // another; and when the second one is applied, so is the first if it ever will be.
+    // Otherwise it may be in the log, and is retried. The expected token prevents a double effect,
+    // and once the retry is applied, the first attempt cannot be applied later.
     return true;
   }
 
@@ -92,8 +92,7 @@ final class Decisions {
   }
 
   /**
-   * True from when something is taken from a session until that is applied: an answer would renew
-   * its lease, and could still list what it loses. A session that released needs no such wait.
+   * Returns true while a revocation from this session is pending. The session must get no pong then, because a pong could renew the revoked lease. A voluntary release needs no such wait.
    */
   boolean isWithheld(SessionId session) {
     for (Pending decision : pending.values()) {
@@ -104,7 +103,7 @@ final class Decisions {
     return false;
   }
 
-  /** What may be about to be given. */
+  /** Returns the pending assignments. */
   List<Assign> assigns() {
     List<Assign> assigns = new ArrayList<>();
     for (Pending decision : pending.values()) {

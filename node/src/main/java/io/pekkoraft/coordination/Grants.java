@@ -19,28 +19,24 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the protocol: it answers the pings of sessions, and decides who is to hold
+ * The leader's side of the protocol: it answers the pings of sessions, and decides which session holds
  * which name. A decision alone grants nothing. A session holds a name only if the table says so and
  * a leader has confirmed it recently.
  *
- * <p>Why no two sessions act under a name at a time, as long as clocks run within the drift bound:
+ * <p>As long as clocks stay within the drift bound, no two sessions use a name at the same time:
  *
  * <ul>
- *   <li>A <em>chained</em> lease reaches no further than the proof of the leadership that granted
- *       it, so it is over before another leader is elected, unless by a transfer.
- *   <li>A lease with a <em>time to live</em> is counted from a ping that was sent before the
- *       answering leader could be replaced.
- *   <li>So what is left to do is to take nothing from a session whose lease may be valid: {@link
- *       #mayTake}. From the proposal that takes until it is applied, the session gets no answer,
- *       which would renew its lease: {@link Decisions#isWithheld}.
- *   <li>What is proposed is appended in this term or never: applied before a later leader decides.
+ * <li>A <em>chained</em> lease ends no later than the leader's own lease. It therefore expires before another leader is elected, except in a leadership transfer.
+ * <li>A lease with a <em>time to live</em> counts from a ping that was sent before the answering leader could be replaced.
+ * <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the revocation is pending, the session gets no pong that could renew the lease ({@link Decisions#isWithheld}).
+ * <li>A proposal is appended in this term or never, so a later leader applies it before making decisions.
  * </ul>
  *
- * <p>Used by one thread at a time. Times are the clock of {@link Leadership}.
+ * <p>Not thread-safe. All times use the same clock as {@link Leadership}.
  */
 @InternalApi
 public final class Grants {
-  /** A session that holds nothing is forgotten after so many election timeouts of silence. */
+  /** A session without grants is forgotten after this many election timeouts without a ping. */
   private static final int FORGET_AFTER = 20;
 
   private static final int MAX_SESSIONS = 10_000;
@@ -67,8 +63,8 @@ public final class Grants {
   private @Nullable TableView plannedView;
 
   /**
-   * @param table what this member has applied: read again for each answer
-   * @param startedNanos now
+   * @param table supplies this member's applied state, and is called for each reply
+   * @param startedNanos the current time
    */
   public Grants(GrantsSettings settings, Supplier<TableView> table, long startedNanos) {
     this.settings = settings;
@@ -77,16 +73,12 @@ public final class Grants {
     this.moves = new Rebalancing(settings.rebalanceAfterNanos());
   }
 
-  /** The answer to a ping, if any, and what is to be proposed now. */
+  /** The reply to a ping, if any, and the commands to propose now. */
   public record Answer(@Nullable Pong pong, List<TableProposal> proposals) {}
 
   // --- the term
 
-  /**
-   * This member leads from now on: an entry of its own term is applied here.
-   *
-   * @param epoch of the group
-   */
+  /** Starts granting. Called when this member leads and has applied an entry of its own term. */
   public void leading(Leadership fresh, long epoch, long nowNanos) {
     leadership = fresh;
     firstCounter = Pong.firstCounter(epoch);
@@ -94,7 +86,7 @@ public final class Grants {
     tickedNanos = nowNanos;
     planned = false;
     if (fresh.term() == term) {
-      return; // A transfer was aborted: what was given in this term, and is on its way, counts on.
+      return; // A transfer was aborted. The grants and proposals of this term remain valid.
     }
     term = fresh.term();
     answeredBeforeNanos = answeredNanos;
@@ -102,8 +94,8 @@ public final class Grants {
     sessions.clear();
     decisions.clear();
     moves.clear();
-    // Who came before in this very term, as an actor that was restarted, may have granted too, and
-    // what it proposed has to be applied before anybody is answered.
+    // After an actor restart, a previous instance may have granted leases in this term. Its
+    // proposals must be applied before any ping is answered.
     boolean predecessor = startedNanos - fresh.electedNanos() > 0;
     sinceNanos = predecessor ? startedNanos : fresh.electedNanos();
     othersMayOutlive = predecessor || fresh.byTransfer();
@@ -113,17 +105,17 @@ public final class Grants {
     }
   }
 
-  /** This member leads no longer, or is giving its leadership away. */
+  /** Stops granting, because this member no longer leads or is transferring its leadership. */
   public void following() {
     leadership = null;
   }
 
-  /** The term that it grants in; 0 if it does not lead. */
+  /** Returns the current term, or 0 if this member does not lead. */
   public long term() {
     return leadership == null ? 0 : term;
   }
 
-  // --- hearing sessions
+  // --- pings
 
   /**
    * @param nowNanos the clock, read after the ping was received
@@ -134,7 +126,7 @@ public final class Grants {
     if (present == null || present.isOver() || decisions.isWithheld(ping.session()) || full) {
       return new Answer(null, List.of());
     }
-    // Read once: an age counted from an older proof than the one that was checked would be too low.
+    // Read once, so that the check below and the pong use the same quorum acknowledgement.
     long provenNanos = present.quorumSentNanos();
     long ageNanos = Math.max(0, nowNanos - provenNanos);
     KnownSession session =
@@ -158,7 +150,7 @@ public final class Grants {
   private Pong pong(
       Leadership present, KnownSession session, Ping ping, long ageNanos, long nowNanos) {
     TableView view = table.get();
-    // Above all that a predecessor of this object can have used in this term.
+    // Deriving the counter from the time keeps it growing across actor restarts within a term.
     counter = Math.max(counter + 1, firstCounter + (nowNanos - present.electedNanos()) / 1000);
     answeredNanos = nowNanos;
     List<Held> held = new ArrayList<>();
@@ -223,7 +215,7 @@ public final class Grants {
     return instances;
   }
 
-  /** An older session of the same owner is waited for, whatever its end; all others refuse. */
+  /** Returns true if another holder has the name. A request keeps waiting if that holder is a silent session of the same owner. */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
     boolean sameOwner = entry.owner().equals(asked.owner());
@@ -232,7 +224,7 @@ public final class Grants {
       return !sameOwner && !session.hasReleased(entry);
     }
     if (decisions.isDeciding(entry.name()) || mayTake(entry, nowNanos)) {
-      return false; // it is being decided
+      return false; // A decision is pending.
     }
     boolean live = holder != null && isLive(holder, nowNanos);
     return (live || !sameOwner) && (holder == null || !holder.hasReleased(entry));
@@ -243,14 +235,14 @@ public final class Grants {
   /**
    * To be called every ping interval.
    *
-   * @return what is to be proposed now
+   * @return the commands to propose now
    */
   public List<TableProposal> tick(long nowNanos) {
     if (leadership == null) {
       return List.of();
     }
     if (nowNanos - tickedNanos > settings.electionTimeoutNanos() / 2) {
-      // Held up: pings may wait behind this very tick, so nobody is called silent yet.
+      // This thread was stalled and pings may be queued, so do not treat sessions as silent yet.
       attachUntilNanos = nowNanos + settings.attachNanos();
     }
     tickedNanos = nowNanos;
@@ -271,31 +263,29 @@ public final class Grants {
                     && undecided(session.id).isEmpty());
   }
 
-  /** How a proposal ended. */
+  /** Records the outcome of a proposal. */
   public void settled(TableProposal proposal, Fate fate) {
     planned &= !decisions.settled(proposal, fate);
   }
 
-  // --- taking
+  // --- revoking
 
-  /** True if nobody acts on it any more, for certain. */
+  /** Returns true if the holder has certainly stopped using the name. */
   private boolean mayTake(TableEntry entry, long nowNanos) {
     return isPast(nowNanos, attachUntilNanos)
         && (KnownSession.isOutlived(entry.holder(), sessions) || isOver(entry, nowNanos));
   }
 
   /**
-   * True if the holder's lease has run out, and any handler that it let through is over.
+   * Returns true if the holder's lease has expired and the grace period for its handlers has passed.
    *
-   * <p>A session's lease lasts ET (1-d)/(1+d), or that of its time to live, from when it *sent* a
-   * ping that was answered; this waits ET, or the whole time to live, from when the last one was
-   * *received*.
+   * <p>Let T be the election timeout or the time to live, and d the drift bound. The session uses its lease for at most T(1-d)/(1+d) after it <em>sent</em> a ping. The leader waits for the full T after it <em>received</em> the last ping.
    */
   private boolean isOver(TableEntry entry, long nowNanos) {
     KnownSession holder = sessions.get(entry.holder());
     long leaseNanos = entry.isChained() ? settings.electionTimeoutNanos() : entry.timeToLiveNanos();
-    // Leases of earlier leaders. They answered no later than this election; their chained leases
-    // were over by then, unless it came by a transfer.
+    // Earlier leaders granted their last leases before this election. Their chained leases had
+    // expired by then, unless the leadership was transferred.
     long earlierNanos =
         entry.isChained() ? (othersMayOutlive ? earlierLeasesNanos : 0) : leaseNanos;
     return isPast(nowNanos, sinceNanos + earlierNanos + settings.graceNanos())
@@ -305,7 +295,7 @@ public final class Grants {
   }
 
   /**
-   * Voters elect the leader that they heard again without holding off: it knows what it answered.
+   * Returns true if the chained leases that this member granted in earlier terms have expired. Voters re-elect the same leader without waiting for its lease.
    */
   private boolean isOverFromEarlierTerms(long nowNanos) {
     Long answered = answeredBeforeNanos;
@@ -317,7 +307,7 @@ public final class Grants {
     return nowNanos - whenNanos >= 0;
   }
 
-  /** Heard lately enough to be given something. */
+  /** Returns true if the session has pinged recently enough to receive a grant. */
   private boolean isLive(KnownSession session, long nowNanos) {
     return nowNanos - session.heardNanos() < settings.liveNanos();
   }
@@ -326,7 +316,7 @@ public final class Grants {
     return nowNanos - session.heardNanos() < settings.electionTimeoutNanos();
   }
 
-  // --- giving
+  // --- granting
 
   private List<TableProposal> proposals(long nowNanos) {
     TableView view = table.get();
@@ -377,10 +367,10 @@ public final class Grants {
     } else if (released || !entry.isChained()) {
       propose(new Remove(entry.name(), entry.token()), withheld, proposals);
     }
-    // Else it is left to the silent holder, which may come back: nobody else wants it.
+    // Otherwise no other session wants the name, so the silent holder keeps it.
   }
 
-  /** Who shall have the name now that nobody's lease is in the way; null if nobody wants it. */
+  /** Returns the command that assigns an available name, or null if no session wants it. */
   private @Nullable TableCommand next(
       String name, long expectedToken, NameDistribution spread, long nowNanos) {
     KnownSession host = spread.poorestOffering(name);
@@ -404,7 +394,7 @@ public final class Grants {
   private void giveFree(
       TableView view, NameDistribution spread, long nowNanos, List<TableProposal> proposals) {
     Set<String> wanted = new TreeSet<>();
-    // Before all sessions have attached, the first one would get everything.
+    // Wait for all sessions to find this leader, or the first one would get every name.
     boolean attached = isPast(nowNanos, attachUntilNanos);
     for (KnownSession session : sessions.values()) {
       if (attached) {

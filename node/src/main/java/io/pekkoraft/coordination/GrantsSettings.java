@@ -6,11 +6,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * The settings of {@link Grants}, the leader's side of the protocol.
  *
- * @param electionTimeoutNanos of this member
- * @param driftBound of the group
- * @param pingIntervalNanos how often sessions speak
- * @param handlerGraceNanos a handler that was begun while the lease was valid is over by then, in
- *     true time
+ * @param pingIntervalNanos the time between a session's pings
+ * @param handlerGraceNanos the real time allowed for a running message handler to finish after its lease has expired
  * @param rebalanceAfterNanos how long names may be spread unevenly before one is moved
  */
 @InternalApi
@@ -26,12 +23,12 @@ public record GrantsSettings(
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
-  /** How long a new leader waits for the sessions to find it before their silence counts. */
+  /** Returns how long a new leader waits for sessions to find it before it treats them as silent. */
   long attachNanos() {
     return Math.max(3 * pingIntervalNanos, handlerGraceNanos);
   }
 
-  /** A session that was not heard for so long is given nothing. */
+  /** Returns how long after its last ping a session can still receive new grants. */
   long liveNanos() {
     return Math.min(6 * pingIntervalNanos, electionTimeoutNanos);
   }

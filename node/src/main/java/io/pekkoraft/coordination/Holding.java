@@ -30,12 +30,11 @@ import org.jspecify.annotations.Nullable;
  * The session's side of the protocol: which names it wants, which it holds, and for how long it may
  * act on them.
  *
- * <p>{@link #holds} may be asked by any thread; all else is for one thread at a time. Times are the
- * session's own clock. Events are in the order in which they happened.
+ * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. Events are returned in the order in which they happened.
  */
 @InternalApi
 public final class Holding {
-  /** After so many of a leader's leases without one of its answers there is another past. */
+  /** If only stale pongs arrive for this many leader lease durations, the group is assumed to have been reset. */
   private static final int SILENT_LEASES = 20;
 
   private volatile SessionId id;
@@ -44,15 +43,14 @@ public final class Holding {
   private final Map<String, Instance> located = new HashMap<>();
 
   /**
-   * The greatest token under which each watched name was located. A group that was recovered or
-   * formed again takes its tokens from a clock that may be behind, so this is then forgotten.
+   * The highest token seen for each watched name. Cleared when the group is recovered or formed again, because its new tokens come from a clock that may be behind.
    */
   private final Map<String, Long> newestLocated = new HashMap<>();
 
   private @Nullable Pong newest;
   private @Nullable Long lastSentNanos;
 
-  /** Replaced as a whole, never changed: {@link #holds} reads it on any thread. */
+  /** Copied on write, because {@link #holds} reads it on any thread. */
   private volatile Map<String, Lease> held = Map.of();
 
   public Holding(SessionId id) {
@@ -73,33 +71,33 @@ public final class Holding {
   }
 
   /**
-   * True if this session may act on the name, under this grant, now.
+   * Returns true if this session has a valid lease on the name with this token.
    *
-   * @param nowNanos the clock, read just before
+   * @param nowNanos the time, read just before the call
    */
   public boolean holds(String name, long token, long nowNanos) {
     Lease lease = held.get(name);
     return lease != null && lease.token() == token && lease.isValid(nowNanos);
   }
 
-  // --- what it wants
+  // --- requests
 
   /**
-   * @throws IllegalStateException if it is offered already, or there is no room for it
-   * @throws IllegalArgumentException if it is no name
+   * @throws IllegalStateException if the name is already offered, or a session limit is reached
+   * @throws IllegalArgumentException if the name is invalid
    */
   public void offer(String name) {
     needs.offer(name);
   }
 
-  /** No longer offered. If it is held, it is to be stopped and released. */
+  /** Withdraws an offer. If the name is held, the caller must stop its instance and release it. */
   public void withdraw(String name) {
     needs.withdraw(name);
   }
 
   /**
-   * @throws IllegalStateException if there is no room for it
-   * @throws IllegalArgumentException if it is no name
+   * @throws IllegalStateException if a session limit is reached
+   * @throws IllegalArgumentException if the name is invalid
    */
   public void watch(String name) {
     needs.watch(name);
@@ -112,7 +110,7 @@ public final class Holding {
   }
 
   /**
-   * Reports where an instance can be reached, or with an empty path that it takes no more messages.
+   * Publishes the path of an instance. An empty path means that the instance accepts no more messages.
    * The call is ignored if the name is not held under this grant.
    *
    * @throws IllegalStateException if the path is too long
@@ -130,11 +128,11 @@ public final class Holding {
   }
 
   /**
-   * Asks for a lease, instead of what was asked for under this name before.
+   * Requests a lease, replacing any pending request for the name.
    *
-   * @return its token if the same owner has it already
-   * @throws IllegalStateException if there is no room for it
-   * @throws IllegalArgumentException if it is no name, owner or time to live
+   * @return the token if this owner already holds the lease, otherwise null
+   * @throws IllegalStateException if a session limit is reached
+   * @throws IllegalArgumentException if the name, owner or time to live is invalid
    */
   public @Nullable Long acquire(String name, String owner, long timeToLiveNanos, long nowNanos) {
     Acquisition asked = new Acquisition(name, owner, timeToLiveNanos);
@@ -146,14 +144,13 @@ public final class Holding {
     return null;
   }
 
-  /** No longer asked for. If it is granted after all, it is given back. */
+  /** Cancels a lease request. A grant that still arrives is released. */
   public void forget(String name) {
     needs.forget(name);
   }
 
   /**
-   * What was held under this grant has stopped, and is never used again: from now on {@link #holds}
-   * says no.
+   * Releases a grant that is no longer in use. {@link #holds} returns false for it from now on.
    */
   public void released(String name, long token) {
     Lease lease = held.get(name);
@@ -166,17 +163,17 @@ public final class Holding {
     }
   }
 
-  /** Nothing is offered any more; what is held is for its users to stop and release. */
+  /** Withdraws all offers. The users of held names must still stop and release them. */
   public void leave() {
     needs.leave();
   }
 
-  /** Names the version of the application. To be called before the first ping. */
+  /** Sets the version of the application. Must be called before the first ping. */
   public void appVersion(String version) {
     needs.appVersion(version);
   }
 
-  /** From now on no caller is told that a name is held. */
+  /** Drops all leases, so that {@link #holds} returns false. */
   public void end() {
     held = Map.of();
   }
@@ -184,12 +181,12 @@ public final class Holding {
   // --- pings and pongs
 
   /**
-   * @param nowNanos the clock, read before it is sent
-   * @param complete true if it may go to another coordinator than the last pong came from
+   * @param nowNanos the time, read before the ping is sent
+   * @param complete true to include the full state, for a coordinator that may not know this session
    */
   public Ping ping(long nowNanos, boolean complete) {
     Long last = lastSentNanos;
-    // A clock that stands still must not make two of the same time.
+    // Send times must increase strictly, even if the clock has not advanced.
     long sent = last != null && nowNanos - last <= 0 ? last + 1 : nowNanos;
     lastSentNanos = sent;
     Pong known = newest;
@@ -197,23 +194,23 @@ public final class Holding {
     return new Ping(id, sent, needs.revision(), isKnown ? null : needs.wishes());
   }
 
-  /** True if the last pong came from a leader that does not know all that this session wants. */
+  /** Returns true if the leader has not acknowledged the latest revision of this session's requests. */
   public boolean hasNews() {
     Pong known = newest;
     return known == null || known.knownRevision() != needs.revision();
   }
 
   /**
-   * @param nowNanos the clock, read after it was received
+   * @param nowNanos the time, read after the pong was received
    */
   public List<HoldingEvent> onPong(Pong pong, long nowNanos) {
     if (!isForThis(pong)) {
       return List.of();
     }
     if (!isNewest(pong)) {
-      return isOfAnotherPast(pong, nowNanos) ? beginNewSession() : List.of();
+      return isFromResetGroup(pong, nowNanos) ? beginNewSession() : List.of();
     }
-    // First what is over: a lease that was found lapsed must not come back unnoticed.
+    // Expire leases first, so that a lapse is reported even if this pong renews the lease.
     List<HoldingEvent> events = new ArrayList<>(tick(nowNanos));
     boolean isRecovered = isFirstOfRecoveredGroup(pong);
     if (isRecovered) {
@@ -253,14 +250,12 @@ public final class Holding {
 
   private boolean isForThis(Pong pong) {
     Long last = lastSentNanos;
-    // An echo of what was never sent would be a lease without an end.
+    // An echoed time later than the last ping could extend a lease without limit.
     return pong.session().equals(id) && last != null && pong.echoNanos() - last <= 0;
   }
 
   /**
-   * A pong that was overtaken may list what has been taken since. The leader of the newer one
-   * waited for the leases of this session before it took anything, but not for one that it
-   * released.
+   * Returns false for a reordered pong, which may list a grant that has since moved. The leader waits for a lease to expire before it revokes the grant, but does not wait after a release.
    */
   private boolean isNewest(Pong pong) {
     Pong before = newest;
@@ -280,10 +275,9 @@ public final class Holding {
   }
 
   /**
-   * True if the group was formed again, or put back to older data: its terms and counters begin
-   * again, so that for long only answers come that seem to be old.
+   * Returns true if the group was formed again or rolled back to older data. Its terms and counters then restart, so all its pongs look stale for a long time.
    */
-  private boolean isOfAnotherPast(Pong pong, long nowNanos) {
+  private boolean isFromResetGroup(Pong pong, long nowNanos) {
     Pong before = newest;
     return before != null
         && pong.echoNanos() - before.echoNanos() > SILENT_LEASES * before.leaseNanos()
@@ -311,21 +305,21 @@ public final class Holding {
             : new LeaseLost(lease.name(), lease.owner(), lease.token(), "it was taken away"));
   }
 
-  /** Until when a listed name may be used; null if it is not to be used here. */
+  /** Returns the lease for a grant in the pong, or null if this session must not use the grant. */
   private @Nullable Lease lease(Held one, Pong pong, long nowNanos, List<HoldingEvent> events) {
     if (needs.hasReleased(one.name(), one.token())) {
       return null;
     }
     boolean chained = one.validNanos() == 0;
-    // A chained lease begins when that was sent which proves the leadership, and never after this
-    // session's own ping: the age is added to the time that the ping and its answer took.
+    // A chained lease counts from the leader's last heartbeat that a majority acknowledged.
+    // Subtracting that heartbeat's age from the ping's send time gives a safe, early estimate.
     long until =
         chained
             ? pong.echoNanos() - pong.provenAgeNanos() + pong.leaseNanos()
             : pong.echoNanos() + one.validNanos();
     Lease before = held.get(one.name());
     if (before != null && before.token() == one.token()) {
-      // Each of the two was granted; so the later end holds.
+      // Both expiry times were granted, so the later one applies.
       long end = before.untilNanos() - until > 0 ? before.untilNanos() : until;
       Lease now = new Lease(one.name(), one.token(), one.owner(), chained, end, before.lapsed());
       if (now.lapsed() && now.isValid(nowNanos)) {
@@ -350,11 +344,11 @@ public final class Holding {
   private @Nullable Lease granted(Lease fresh, long nowNanos, List<HoldingEvent> events) {
     Asked asked = needs.asked(fresh.name());
     if (asked == null || !asked.acquisition().owner().equals(fresh.owner())) {
-      needs.release(fresh.name(), fresh.token()); // nobody waits for it any more
+      needs.release(fresh.name(), fresh.token()); // The request was cancelled.
       return null;
     }
     if (!fresh.isValid(nowNanos)) {
-      return null; // the next pong may say it in time
+      return null; // Already expired, but the next pong may arrive in time.
     }
     needs.forget(fresh.name());
     events.add(new Granted(fresh.name(), fresh.owner(), fresh.token()));
@@ -373,7 +367,7 @@ public final class Holding {
   private void refusals(Pong pong, List<HoldingEvent> events) {
     for (Refusal refusal : pong.refused()) {
       Asked asked = needs.asked(refusal.name());
-      // What was said before it was asked for is no answer.
+      // Ignore a refusal that answers a ping from before this request.
       if (asked != null && pong.echoNanos() - asked.sinceNanos() >= 0) {
         needs.forget(refusal.name());
         events.add(new Refused(refusal.name(), asked.acquisition().owner(), refusal.heldBy()));
@@ -383,7 +377,7 @@ public final class Holding {
 
   private void locate(Pong pong, List<HoldingEvent> events) {
     for (Instance instance : pong.instances()) {
-      if (needs.watches(instance.name()) && !isOldNews(instance)) {
+      if (needs.watches(instance.name()) && !isStale(instance)) {
         if (!instance.path().isEmpty()) {
           newestLocated.put(instance.name(), instance.token());
         }
@@ -399,7 +393,7 @@ public final class Holding {
     }
   }
 
-  private boolean isOldNews(Instance instance) {
+  private boolean isStale(Instance instance) {
     return !instance.path().isEmpty()
         && instance.token() < newestLocated.getOrDefault(instance.name(), 0L);
   }
@@ -417,7 +411,7 @@ public final class Holding {
           next.put(lease.name(), lease.withLapsed(true));
           events.add(new Lapsed(lease.name(), lease.token()));
         } else {
-          // Users were told no once: a lease with a time to live does not come back.
+          // Unlike a chained lease, a lease with a time to live never resumes after it expires.
           next.remove(lease.name());
           needs.release(lease.name(), lease.token());
           events.add(
@@ -435,15 +429,15 @@ public final class Holding {
     return events;
   }
 
-  // --- looking
+  // --- queries
 
-  /** The token under which a name is held, valid or not; null if it is not. */
+  /** Returns the token of a held name, even if its lease has lapsed, or null if the name is not held. */
   public @Nullable Long token(String name) {
     Lease lease = held.get(name);
     return lease == null ? null : lease.token();
   }
 
-  /** Names that were assigned, are held, and were not yet released; with their tokens. */
+  /** Returns the grants of the assigned names that are not yet released. */
   public List<Grant> assigned() {
     List<Grant> grants = new ArrayList<>();
     for (Lease lease : new TreeMap<>(held).values()) {
@@ -454,15 +448,14 @@ public final class Holding {
     return grants;
   }
 
-  /** For whom a lease is held here; null if the name is not held. */
+  /** Returns the owner of a held lease, or null if the name is not held. */
   public @Nullable String owner(String name) {
     Lease lease = held.get(name);
     return lease == null ? null : lease.owner();
   }
 
   /**
-   * True if a leader said, of a time after {@code sinceNanos}, that this session does not hold the
-   * name, and that nothing is under way that would give it.
+   * Returns true if a leader has confirmed, after {@code sinceNanos}, that this session neither holds the name nor has a pending assignment of it.
    */
   public boolean isGone(String name, long sinceNanos) {
     Pong known = newest;
@@ -474,18 +467,18 @@ public final class Holding {
         && !known.undecided().contains(name);
   }
 
-  /** True if nothing is assigned here, and the leader knows it. */
+  /** Returns true if no name is assigned to this session and the leader has confirmed all releases. */
   public boolean hasHandedOverAll() {
     return assigned().isEmpty() && !needs.hasReleasedAny();
   }
 
-  /** Where a watched name acts, as far as it is known; null if nowhere. */
+  /** Returns the last known instance of a watched name, or null if there is none. */
   public @Nullable Instance located(String name) {
     Instance instance = located.get(name);
     return instance == null || instance.path().isEmpty() ? null : instance;
   }
 
-  /** True if this is the newest answer: its sender leads, as far as is known here. */
+  /** Returns true if this is the newest accepted pong, whose sender is taken to be the leader. */
   public boolean follows(Pong pong) {
     return pong.equals(newest);
   }

@@ -11,27 +11,27 @@ public sealed interface HoldingEvent {
   /** An offered name was given to this session. */
   record Assigned(String name, long token) implements HoldingEvent {}
 
-  /** Somebody else shall host the name: stop, then {@link Holding#released}. */
+  /** The name should move to another session. Stop its instance, then call {@link Holding#released}. */
   record HandOver(String name, long token) implements HoldingEvent {}
 
-  /** The name is not this session's any more. */
+  /** The name is no longer assigned to this session. */
   record Lost(String name, long token) implements HoldingEvent {}
 
-  /** The lease is over, the assignment is not, as far as anybody knows here. */
+  /** The lease has expired, but the name may still be assigned to this session. */
   record Lapsed(String name, long token) implements HoldingEvent {}
 
   /** The lease is valid again. */
   record Resumed(String name, long token) implements HoldingEvent {}
 
-  /** A lease that was asked for is held. */
+  /** A requested lease was granted. */
   record Granted(String name, String owner, long token) implements HoldingEvent {}
 
-  /** A lease that was asked for is held by somebody else. */
+  /** A requested lease has another holder. */
   record Refused(String name, String owner, String heldBy) implements HoldingEvent {}
 
-  /** A lease that was granted is over, for good. */
+  /** A granted lease has ended permanently. */
   record LeaseLost(String name, String owner, long token, String reason) implements HoldingEvent {}
 
-  /** Where a watched name acts now; with an empty path: nowhere. */
+  /** The location of a watched name has changed. An empty path means that no instance is available. */
   record Located(String name, Instance instance) implements HoldingEvent {}
 }

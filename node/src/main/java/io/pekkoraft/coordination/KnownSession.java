@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the leader of a term has heard of a session. */
+/** The leader's record of a session during one term. */
 final class KnownSession {
   private static final Version NO_VERSION = Version.parse("0.0.0");
 
@@ -30,26 +30,26 @@ final class KnownSession {
     this.heardNanos = nowNanos;
   }
 
-  /** True unless it was sent before another that was heard. */
+  /** Returns true if the ping was sent after all pings received so far. */
   boolean isNew(Ping ping) {
     return ping.sentNanos() - sentNanos > 0;
   }
 
-  /** Returns true if its wishes changed. */
+  /** Records a ping, and returns true if the session's {@link Wishes} changed. */
   boolean hear(Ping ping, long nowNanos) {
     heardNanos = nowNanos;
     sentNanos = ping.sentNanos();
-    Wishes said = ping.wishes();
-    if (said == null || ping.revision() == revision) {
+    Wishes reported = ping.wishes();
+    if (reported == null || ping.revision() == revision) {
       return false;
     }
     revision = ping.revision();
-    wishes = said;
-    appVersion = parse(said.appVersion());
-    offers = new HashSet<>(said.offers());
-    released = new HashSet<>(said.released());
+    wishes = reported;
+    appVersion = parse(reported.appVersion());
+    offers = new HashSet<>(reported.offers());
+    released = new HashSet<>(reported.released());
     acting = new HashMap<>();
-    said.acting().forEach(instance -> acting.put(instance.name(), instance));
+    reported.acting().forEach(instance -> acting.put(instance.name(), instance));
     return true;
   }
 
@@ -66,7 +66,7 @@ final class KnownSession {
     return appVersion.compareTo(other.appVersion);
   }
 
-  /** When its last ping was received. */
+  /** Returns the time at which the last ping was received. */
   long heardNanos() {
     return heardNanos;
   }
@@ -88,8 +88,7 @@ final class KnownSession {
   }
 
   /**
-   * True if a later session of the same process says that this one is over: its process is gone
-   * with all its handlers.
+   * Returns true if a later session at the same address reports that this session's process has ended, so none of its handlers can still run.
    */
   static boolean isOutlived(SessionId session, NavigableMap<SessionId, KnownSession> known) {
     SessionId first = new SessionId(session.name(), Long.MIN_VALUE);
@@ -98,7 +97,7 @@ final class KnownSession {
         .anyMatch(other -> other.wishes.endedBootIds().contains(session.life()));
   }
 
-  /** Where it acts under this very grant, or null. */
+  /** Returns the path of the instance that runs under the entry's token, or null. */
   @Nullable String pathOf(TableEntry entry) {
     Instance instance = acting.get(entry.name());
     return instance != null && instance.token() == entry.token() ? instance.path() : null;

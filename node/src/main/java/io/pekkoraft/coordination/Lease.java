@@ -1,9 +1,9 @@
 package io.pekkoraft.coordination;
 
 /**
- * What a session holds, and until when it may use it.
+ * A grant that a session holds, with its expiry time.
  *
- * @param untilNanos on the session's own clock; never falls for one token
+ * @param untilNanos the expiry time on the session's clock; never decreases for a given token
  */
 record Lease(
     String name, long token, String owner, boolean chained, long untilNanos, boolean lapsed) {

@@ -9,16 +9,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the names of each session that can take more, to find the session that gets the next name
- * and the one that has too many.
+ * Counts the names assigned to each eligible session, to choose hosts for new names and names to rebalance.
  */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
   private final Map<SessionId, Integer> counts = new HashMap<>();
 
   /**
-   * @param sessions sorted
-   * @param mayReceive live, and nothing under way against it
+   * @param sessions all sessions, sorted by id
+   * @param mayReceive tests whether a session is live and has no pending revocation
    */
   NameDistribution(
       TableView view, Collection<KnownSession> sessions, Predicate<KnownSession> mayReceive) {
@@ -34,23 +33,22 @@ final class NameDistribution {
     }
   }
 
-  /** One more, or with -1 one fewer, for a session. */
+  /** Adjusts the number of names that a session holds. */
   void count(SessionId session, int change) {
     counts.computeIfPresent(session, (id, count) -> count + change);
   }
 
   /**
-   * The session with the fewest names of those that offer this one in the latest version of the
-   * application, which a rolling update will not stop; null if there is none.
+   * Returns the least loaded session that offers the name, or null if there is none. Sessions with the latest application version come first, because a rolling update will not stop them.
    */
   @Nullable KnownSession poorestOffering(String name) {
-    KnownSession poorest = null;
+    KnownSession leastLoaded = null;
     for (KnownSession session : receivers) {
-      if (session.offers(name) && (poorest == null || isBetterHost(session, poorest))) {
-        poorest = session;
+      if (session.offers(name) && (leastLoaded == null || isBetterHost(session, leastLoaded))) {
+        leastLoaded = session;
       }
     }
-    return poorest;
+    return leastLoaded;
   }
 
   private boolean isBetterHost(KnownSession one, KnownSession other) {
@@ -64,14 +62,14 @@ final class NameDistribution {
         .anyMatch(other -> other.offers(name) && other.compareVersion(holder) != 0);
   }
 
-  /** A name that would be better off elsewhere, of the session that has most; or null. */
+  /** Returns a name to move from the most loaded session, or null if no move improves the balance. */
   @Nullable TableEntry tooMany(TableView view, Predicate<TableEntry> movable) {
     TableEntry best = null;
     int most = 0;
-    for (KnownSession rich : receivers) {
-      int count = of(rich.id);
+    for (KnownSession source : receivers) {
+      int count = of(source.id);
       if (count >= 2 && count > most) {
-        TableEntry entry = movableOf(rich, view, movable);
+        TableEntry entry = movableOf(source, view, movable);
         if (entry != null) {
           best = entry;
           most = count;
@@ -82,13 +80,13 @@ final class NameDistribution {
   }
 
   private @Nullable TableEntry movableOf(
-      KnownSession rich, TableView view, Predicate<TableEntry> movable) {
-    for (TableEntry entry : view.heldBy(rich.id)) {
+      KnownSession source, TableView view, Predicate<TableEntry> movable) {
+    for (TableEntry entry : view.heldBy(source.id)) {
       if (entry.isChained() && movable.test(entry)) {
-        KnownSession poorest = poorestOffering(entry.name());
-        if (poorest != null
-            && of(poorest.id) + 2 <= of(rich.id)
-            && !hasMixedVersions(entry.name(), rich)) {
+        KnownSession leastLoaded = poorestOffering(entry.name());
+        if (leastLoaded != null
+            && of(leastLoaded.id) + 2 <= of(source.id)
+            && !hasMixedVersions(entry.name(), source)) {
           return entry;
         }
       }

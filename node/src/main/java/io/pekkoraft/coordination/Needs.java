@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A session's own part of its {@link Wishes}, with the limits that make them fit into a frame. */
+/** Collects a session's offers, watches, lease requests and releases for its pings, and limits their size to fit into a frame. */
 final class Needs {
-  /** A lease that is asked for since then. */
+  /** A pending lease request, and the time at which it was made. */
   record Asked(Acquisition acquisition, long sinceNanos) {}
 
-  /** A name that is offered is named again where it acts, and in what is released. */
+  /** The estimated bytes per name, besides the name itself, including its instance and release entries. */
   private static final int OFFER_OVERHEAD = 48;
 
   private final String home;
@@ -29,7 +29,7 @@ final class Needs {
   private final NavigableMap<String, Instance> acting = new TreeMap<>();
   private final NavigableMap<String, Asked> acquiring = new TreeMap<>();
 
-  /** What the table may still say is held here, but never is again. */
+  /** Released grants that the table may still list. */
   private final Set<Grant> released = new HashSet<>();
 
   private String appVersion = "";
@@ -64,7 +64,7 @@ final class Needs {
   }
 
   /**
-   * @throws IllegalStateException if there is no room for it
+   * @throws IllegalStateException if the name would exceed the session's count or size limit
    */
   private void admit(String name, int bytes) {
     CoordinationLimits.checkName(name);
@@ -185,7 +185,7 @@ final class Needs {
     return acquiring.get(name);
   }
 
-  /** Returns false if it was not asked for. */
+  /** Cancels a lease request, and returns false if there was none. */
   boolean forget(String name) {
     boolean was = acquiring.remove(name) != null;
     if (was) {
@@ -217,7 +217,7 @@ final class Needs {
     return !released.isEmpty();
   }
 
-  /** The table does not list any of the others any more. */
+  /** Forgets the released grants that the table no longer lists. */
   void keepReleased(Set<Grant> listed) {
     if (!released.isEmpty() && released.retainAll(listed)) {
       changed();

@@ -7,19 +7,17 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * A leader's answer to a {@link Ping}.
  *
- * @param session whom it is for: another run of the process at the same address must not take it
- * @param term in which the sender leads
- * @param counter grows from pong to pong of a term, from the {@link #firstCounter} of the epoch
- * @param echoNanos {@link Ping#sentNanos} of what is answered
- * @param provenAgeNanos how long ago, when this was said, that was sent which a majority
- *     acknowledged last
- * @param leaseNanos for how long that proves the leadership
- * @param knownRevision of the session's wishes; 0: none
- * @param held all that the table says the session holds
- * @param refused leases that it asked for and that others have
- * @param undecided names that may be given to it by what is under way
- * @param instances where watched names act, with an empty path if nowhere; what is not yet known is
- *     left out
+ * @param session the recipient; a later process at the same address must ignore the pong
+ * @param term the leader's term
+ * @param counter increases with each pong of a term, starting at the epoch's {@link #firstCounter}
+ * @param echoNanos the {@link Ping#sentNanos} of the answered ping
+ * @param provenAgeNanos the time since the leader sent the last heartbeat that a majority acknowledged
+ * @param leaseNanos the duration of the leader's lease, counted from that heartbeat
+ * @param knownRevision the revision of the session's {@link Wishes} that the leader has, or 0
+ * @param held the session's grants in the table
+ * @param refused the requested leases that have other holders
+ * @param undecided the names with a pending assignment to this session
+ * @param instances the locations of watched names, with an empty path if no instance is available. Names whose location the leader does not know yet are omitted
  */
 @InternalApi
 public record Pong(
@@ -43,7 +41,7 @@ public record Pong(
   private static final long EPOCH_MASK = (1 << 14) - 1;
 
   /**
-   * Keeps copies.
+   * Copies the lists.
    *
    * @throws IllegalArgumentException if an age or a duration is negative
    */
@@ -59,11 +57,10 @@ public record Pong(
   }
 
   /**
-   * What is held.
+   * A grant that the session holds.
    *
-   * @param validNanos counted from the echo; 0 for a chained lease, which the pong's own {@code
-   *     leaseNanos} limits
-   * @param handOver true if another session shall have it: stop, then release
+   * @param validNanos the lease duration from the ping's send time, or 0 for a chained lease, which ends with the leader's lease
+   * @param handOver true if the session should stop the instance and release the name
    */
   public record Held(String name, long token, String owner, long validNanos, boolean handOver) {
     /**
@@ -76,31 +73,29 @@ public record Pong(
     }
   }
 
-  /** A lease that somebody else has. */
+  /** A requested lease that has another holder. */
   public record Refusal(String name, String heldBy) {}
 
   /**
-   * Where the counters of an epoch begin. Two restores of one backup use the same terms, so the
-   * upper bits of the counter hold a hash of the epoch. Sessions of earlier versions accept that,
-   * whereas they could not read another field.
+   * Returns the first counter of an epoch. Two restores of one backup use the same terms, so the upper bits hold a hash of the epoch. A separate field would be unreadable for older releases.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;
   }
 
-  /** False if the counter shows another epoch, or none. */
+  /** Returns true if the counter contains the hash of this epoch. */
   public boolean showsEpoch(long epoch) {
     return counter >>> COUNTER_BITS == firstCounter(epoch) >>> COUNTER_BITS;
   }
 
-  /** False if the counters show different epochs. Those of an earlier version show none. */
+  /** Returns false if the counters contain different epoch hashes. Older releases send no hash. */
   boolean mayShareEpochWith(Pong other) {
     long hash = counter >>> COUNTER_BITS;
     long otherHash = other.counter >>> COUNTER_BITS;
     return hash == otherHash || hash == 0 || otherHash == 0;
   }
 
-  /** True if this was said after {@code other}: later terms first, then the leader's counter. */
+  /** Compares by term, and then by counter. */
   boolean isNewerThan(long otherTerm, long otherCounter) {
     return term != otherTerm ? term > otherTerm : counter > otherCounter;
   }

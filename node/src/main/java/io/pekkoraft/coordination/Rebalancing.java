@@ -27,13 +27,13 @@ final class Rebalancing {
     unevenSinceNanos = null;
   }
 
-  /** True if the holder shall stop and release it. */
+  /** Returns true if the holder is asked to hand this name over. */
   boolean isAsked(TableEntry entry) {
     Asked move = asked.get(entry.name());
     return move != null && move.token() == entry.token();
   }
 
-  /** Asks for the next one, if it is time. */
+  /** Requests the next handover if the imbalance has lasted long enough. */
   void consider(TableView view, NameDistribution spread, Decisions decisions, long nowNanos) {
     asked
         .entrySet()

@@ -11,17 +11,15 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface TableCommand {
   String name();
 
-  /** The token that the name must have; 0: nobody may hold it. */
+  /** Returns the token that the name must have, or 0 if the name must be free. */
   long expectedToken();
 
   /**
-   * Gives the name to a session, under a token that is greater than all before it.
+   * Assigns the name to a session, with a token greater than all earlier tokens.
    *
-   * @param owner who wants it, as users know it; may be empty
-   * @param timeToLiveNanos how long the silence of the session leaves it in its possession; 0: as
-   *     long as the leader that answered it can prove its leadership
-   * @param proposedMicros the proposer's time of day, in microseconds since 1970; 0: unknown. It
-   *     tells a table that has lost its past which tokens may have been given
+   * @param owner the owner name that the application gave; may be empty
+   * @param timeToLiveNanos how long the session keeps the name without a ping, or 0 for a lease that ends with the leader's own lease
+   * @param proposedMicros the proposer's time in microseconds since 1970, or 0 if unknown. It is a lower bound for the token, so that tokens keep growing after a loss of data
    */
   record Assign(
       String name,
@@ -32,7 +30,7 @@ public sealed interface TableCommand {
       long proposedMicros)
       implements TableCommand {
     /**
-     * @throws IllegalArgumentException if the name or one of the times cannot be
+     * @throws IllegalArgumentException if the name or one of the times is invalid
      */
     public Assign {
       CoordinationLimits.checkName(name);
@@ -44,7 +42,7 @@ public sealed interface TableCommand {
       }
     }
 
-    /** As it is decided: when it is proposed is not known yet. */
+    /** Creates a command without a timestamp, which {@link #proposedAt} adds later. */
     public Assign(
         String name, long expectedToken, SessionId holder, String owner, long timeToLiveNanos) {
       this(name, expectedToken, holder, owner, timeToLiveNanos, 0);
@@ -61,10 +59,10 @@ public sealed interface TableCommand {
     }
   }
 
-  /** Nobody holds the name any more. */
+  /** Frees the name. */
   record Remove(String name, long expectedToken) implements TableCommand {
     /**
-     * @throws IllegalArgumentException if the name cannot be
+     * @throws IllegalArgumentException if the name is invalid
      */
     public Remove {
       CoordinationLimits.checkName(name);
@@ -72,9 +70,9 @@ public sealed interface TableCommand {
   }
 
   /**
-   * The same command, to be proposed now.
+   * Returns this command with the time of its proposal.
    *
-   * @param micros the time of day, in microseconds since 1970; one that cannot be counts as unknown
+   * @param micros the time in microseconds since 1970; a value out of range counts as unknown
    */
   default TableCommand proposedAt(long micros) {
     return this;

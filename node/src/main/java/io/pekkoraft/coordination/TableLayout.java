@@ -13,8 +13,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Bytes of the table's commands, results and snapshots; {@code docs/format.md} has the fields.
- * Commands and snapshots are in the logs and files of members: what is written once stays readable.
+ * Encodes the table's commands, results and snapshots; {@code docs/format.md} lists the fields. Commands and snapshots are stored on disk, so all earlier versions must stay readable.
  */
 final class TableLayout {
   private static final byte COMMAND_MAGIC = 'C';
@@ -22,7 +21,7 @@ final class TableLayout {
   private static final byte SNAPSHOT_MAGIC = 'T';
   private static final int OLDEST = 1;
 
-  /** From here on a command tells when it was proposed, and a snapshot the last token. */
+  /** The version that added the proposal time to commands, and the last token to snapshots. */
   private static final int WITH_TIME = 2;
 
   private static final byte ASSIGN = 1;
@@ -52,7 +51,7 @@ final class TableLayout {
   }
 
   /**
-   * @throws MalformedBytesException if it is no command of this version
+   * @throws MalformedBytesException if the bytes are not a command of a supported version
    */
   static TableCommand command(byte[] bytes) {
     return read(bytes, "coordination command", COMMAND_MAGIC, TableLayout::readCommand);
@@ -116,7 +115,7 @@ final class TableLayout {
 
   private static TableView readSnapshot(Input input, int version) {
     long appliedIndex = Fields.readCounter(input, "index");
-    // Tokens were indexes of commands before.
+    // In version 1, a token was the log index of its command.
     long lastToken = version < WITH_TIME ? appliedIndex : Fields.readCounter(input, "token");
     int count =
         Fields.readCount(input, "names", CoordinationLimits.MAX_TABLE_NAMES, MIN_ENTRY_BYTES);
@@ -152,7 +151,7 @@ final class TableLayout {
     return new SessionId(name, input.readLong());
   }
 
-  /** What is not UTF-8 would take more bytes when it is written again, perhaps too many. */
+  /** Rejects invalid UTF-8, which would grow when encoded again and could exceed the limit. */
   private static String readText(Input input, String what, int maxBytes) {
     String text = Fields.readText(input, what, maxBytes);
     if (text.indexOf(CoordinationLimits.NOT_UTF_8) >= 0) {

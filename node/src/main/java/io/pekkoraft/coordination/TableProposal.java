@@ -3,21 +3,20 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command to propose in exactly this term.
+ * A command that may be appended to the log only in the given term.
  *
- * @param id of this decision, among those of one {@link Grants}
- * @param term {@code RaftGroup.proposeInTerm}'s
+ * @param id a number that is unique within one {@link Grants}
  */
 @InternalApi
 public record TableProposal(long id, long term, TableCommand command) {
 
-  /** How proposing it ended. */
+  /** The outcome of a proposal. */
   public enum Fate {
-    /** Applied here, whatever its result: the view shows it. */
+    /** The local table has applied the command, successfully or not. */
     APPLIED,
-    /** Certainly not done, and never will be. */
+    /** The command will never be applied. */
     NOT_DONE,
-    /** May be done now, later or never. */
+    /** The command may have been applied, or may be applied later. */
     UNKNOWN
   }
 }

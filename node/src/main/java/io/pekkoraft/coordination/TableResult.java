@@ -4,22 +4,21 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What the table answers to a command.
+ * The result of a {@link TableCommand}.
  *
- * @param token that the name has now; 0 if nobody holds it
+ * @param token the name's token after the command, or 0 if the name is free
  */
 @InternalApi
 public record TableResult(Status status, long token) {
 
   /** How a command ended. */
   public enum Status {
-    /** Done. */
     DONE(0),
-    /** Nothing was changed: the name has another token than expected. */
+    /** Nothing was changed: the name's token differs from the expected one. */
     OTHER_TOKEN(1),
     /** Nothing was changed: there are {@link CoordinationLimits#MAX_TABLE_NAMES} names. */
     FULL(2),
-    /** Nothing was changed: the bytes are no command that this version knows. */
+    /** Nothing was changed: the command could not be decoded. */
     MALFORMED(3);
 
     private final byte code;
@@ -43,7 +42,7 @@ public record TableResult(Status status, long token) {
   }
 
   /**
-   * @throws MalformedBytesException if it is not a result
+   * @throws MalformedBytesException if the bytes are not a valid result
    */
   public static TableResult fromBytes(byte[] bytes) {
     return TableLayout.result(bytes);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** The whole table after one of its commands. Never changes; any thread may read it. */
+/** An immutable copy of the coordination table. */
 @InternalApi
 public final class TableView {
   private final NavigableMap<String, TableEntry> entries;
@@ -19,7 +19,6 @@ public final class TableView {
   private final long appliedIndex;
   private final long lastToken;
 
-  /** Keeps a copy. */
   TableView(NavigableMap<String, TableEntry> present, long appliedIndex, long lastToken) {
     this.entries = new TreeMap<>(present);
     this.appliedIndex = appliedIndex;
@@ -34,12 +33,12 @@ public final class TableView {
     return appliedIndex;
   }
 
-  /** None that was ever given is greater. */
+  /** Returns an upper bound of all tokens issued so far. */
   long lastToken() {
     return lastToken;
   }
 
-  /** Who holds the name, or null. */
+  /** Returns the name's entry, or null if the name is free. */
   public @Nullable TableEntry entry(String name) {
     return entries.get(name);
   }

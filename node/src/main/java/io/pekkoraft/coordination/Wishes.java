@@ -7,15 +7,14 @@ import org.apache.pekko.annotation.InternalApi;
  * The names that a session wants, and the facts that it reports about itself. The leader keeps them
  * in memory only, so each session sends them again to a new leader.
  *
- * @param offers names it is ready to host
- * @param released what the table may still say it holds, but it has stopped and never uses again
- * @param acting instances that can be reached
- * @param watching names whose instance it wants to know
- * @param acquiring leases it asks for
- * @param leaving true if it shall be given nothing more
- * @param endedBootIds the boot ids of earlier runs of this process, under the same name, that are
- *     certainly over: nobody acts on what they held
- * @param appVersion the version of the application in this process; empty if it names none
+ * @param offers the names that the session can host
+ * @param released released grants that the table may still list
+ * @param acting the session's running instances
+ * @param watching the names whose location the session watches
+ * @param acquiring the pending lease requests
+ * @param leaving true if the session accepts no more assignments
+ * @param endedBootIds the boot ids of earlier runs at the same address that have certainly ended, so their grants are unused
+ * @param appVersion the version of the application, or empty if none is set
  */
 @InternalApi
 public record Wishes(
@@ -31,7 +30,6 @@ public record Wishes(
   static final Wishes NONE =
       new Wishes(List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of(), "");
 
-  /** Keeps copies. */
   public Wishes {
     offers = List.copyOf(offers);
     released = List.copyOf(released);
@@ -41,16 +39,16 @@ public record Wishes(
     endedBootIds = List.copyOf(endedBootIds);
   }
 
-  /** A name as it was given once. */
+  /** One assignment of a name, identified by its token. */
   public record Grant(String name, long token) {}
 
-  /** Where a name acts: the path of an actor, complete with its address; empty if nowhere. */
+  /** The actor that runs under a grant. The path includes the address, and is empty if no actor is available. */
   public record Instance(String name, long token, String path) {}
 
-  /** A lease that is asked for. */
+  /** A request for a lease. */
   public record Acquisition(String name, String owner, long timeToLiveNanos) {
     /**
-     * @throws IllegalArgumentException if it cannot be granted
+     * @throws IllegalArgumentException if the name, owner or time to live is invalid
      */
     public Acquisition {
       CoordinationLimits.checkName(name);

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A lease ends no later than the leader's own, as in {@link
- *       io.pekkoraft.coordination.Grants}. On a slow network that end is already past. Such a lease
- *       is still of use, because all waits count from its end.
+ * io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it arrives. It is still useful, because the gate stays open for a while after the end, and all waits count from the end.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       Bars}). Until then the bar may be lifted.
@@ -36,16 +35,12 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
- * any admission or expulsion. Provided that the old group has stopped before the new one is led, no
- * node of the new epoch runs beside one of the old:
+ * any admission or expulsion. Provided that the old group stops before the new one elects a leader, nodes of the two epochs never run at the same time:
  *
  * <ul>
- *   <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). So to the new epoch,
- *       every node that has used a lease or learned an expulsion before is like a crashed one.
- *   <li>The new epoch cannot know those nodes. So it grants and decides nothing until the last
- *       lease of the old group has ended and its holder's gate has closed.
- *   <li>It then expels all nodes that the inherited roster admits, and only then records the roster
- *       as its own. From there on, the rules above apply as in a group without a past.
+ * <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can therefore treat all nodes of the old epoch as crashed.
+ * <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of the old group has ended and its holder's gate has closed.
+ * <li>It then expels all nodes of the inherited roster, and only then records the roster as its own. From then on, the rules above apply.
  * </ul>
  *
  * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
@@ -53,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance serves a member for as long as its process runs, on one thread at a time.
  */
 public final class Arbiter {
-  /** So many expulsions stay in the table, for nodes that return late and have to learn theirs. */
+  /** The number of expulsions kept in the table, so that a node that returns late learns that it was expelled. */
   static final int KEPT_EXPULSIONS = 200;
 
   private record Proposed(TableCommand command, long atNanos) {}
@@ -88,7 +83,7 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report, or returns null if the leadership is over or has long been unproven.
+   * Answers a report. Returns null if the leadership has ended, or no majority has confirmed it for too long.
    *
    * @param nowNanos the clock, read after the report was received
    */
@@ -113,12 +108,12 @@ public final class Arbiter {
     report.departed().forEach(other -> bar(other, Cause.DOWNED, nowNanos));
     report.margins().forEach(margin -> barred.onMargin(margin, nowNanos));
     barred.onGrant(report, nowNanos);
-    // A verdict has no room for a negative length, so a lease that has ended begins earlier.
+    // A verdict cannot encode a negative duration, so the start of an expired lease is moved back.
     long earlierNanos = Math.max(0, 1 - leaseNanos);
     return verdict(report, report.sentNanos() - earlierNanos, leaseNanos + earlierNanos, "");
   }
 
-  /** An arbiter of 0.3.0 would not wait for a patient node, and any member may lead next. */
+  /** Builds a verdict. Nodes must use the short timeouts of 0.3.0 while a member of that release could become leader. */
   private Verdict verdict(Report report, long echoNanos, long leaseNanos, String refusal) {
     return new Verdict(
         report.node(),
@@ -138,8 +133,7 @@ public final class Arbiter {
   }
 
   /**
-   * New nodes may have joined the Cluster of such a node, and have to down it. But this group may
-   * be the leftover one, to which healthy nodes report during each election of their own group.
+   * Bars a node of another epoch, so that new nodes that joined its Cluster can down it. An unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and healthy nodes report to it during their own group's elections.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -212,8 +206,7 @@ public final class Arbiter {
   }
 
   /**
-   * The expulsions that this leader has seen committed since the last call. A node learns only
-   * those of its own members, so these include some that no node of the served Cluster learns.
+   * Returns the expulsions committed under this leader since the last call. They include nodes of other Clusters, which no agent of the served Cluster announces.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -222,7 +215,7 @@ public final class Arbiter {
   }
 
   private boolean leads(Leadership present, long nowNanos) {
-    // A leadership is over before the epoch changes, so one that lasts after this read is of it.
+    // Read the epoch first. A leadership ends before the epoch changes, so the two then match.
     long presentEpoch = port.epoch();
     if (presentEpoch == 0
         || present.isOver()
@@ -293,8 +286,7 @@ public final class Arbiter {
   // --- admission
 
   /**
-   * Pekko gives a Cluster no identity. So a node belongs to the served one if an admitted node has
-   * it as a member, and another Cluster is served only when no admitted node is left.
+   * Admits new nodes. Pekko gives a Cluster no identity, so a node belongs to the served Cluster if an admitted node lists it as a member. Another Cluster is served only when no admitted node is left.
    */
   private void admit(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> candidates = recent.values().stream().filter(one -> isNew(one.node())).toList();
@@ -304,7 +296,7 @@ public final class Arbiter {
           .ifPresent(first -> decide(roster.admit(first.node()), nowNanos));
       return;
     }
-    // A new node does not know who was removed before it joined, so it could not wait for them.
+    // A new node cannot wait for nodes removed before it joined, so those must be expelled first.
     List<Report> sponsors =
         ofHolders(recent).stream().filter(one -> one.departed().isEmpty()).toList();
     List<ClusterNode> nodes = candidates.stream().map(Report::node).toList();
@@ -314,7 +306,7 @@ public final class Arbiter {
         .forEach(node -> decide(roster.admit(node), nowNanos));
   }
 
-  /** Those of the nodes that no report has as a member. It reads no more reports than it needs. */
+  /** Returns the nodes that none of the reports lists as a Cluster member. */
   private static Set<ClusterNode> unknownTo(List<Report> reports, List<ClusterNode> nodes) {
     Map<Long, ClusterNode> unseen = new LinkedHashMap<>();
     nodes.forEach(node -> unseen.put(node.uid(), node));
@@ -328,7 +320,7 @@ public final class Arbiter {
 
   private void barFailed(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> holders = ofHolders(recent);
-    // While all nodes have another downing provider, that one decides about their members.
+    // While all nodes use another downing provider, that provider downs their Cluster's nodes.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
     List<ClusterNode> dead =
         evidence.dead(roster, recent, node -> canSpare(node, recent), nowNanos);
@@ -354,8 +346,7 @@ public final class Arbiter {
   }
 
   /**
-   * A node can join only once, so one outside the served Cluster has to restart. It is either in a
-   * second Cluster, or the node that welcomed it failed before it told the others.
+   * Bars nodes outside the served Cluster. They must restart, because a node can join only once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
    */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
     Set<ClusterNode> foreign =
@@ -371,8 +362,7 @@ public final class Arbiter {
   }
 
   /**
-   * The voters are usually the seed nodes. If the served Cluster has none of them, a voter that
-   * restarts would only join the others again, and they would be expelled in turns without end.
+   * Returns false for a voter if the served Cluster has no voters. Voters are usually the seed nodes, so a restarted voter would rejoin the other voters' Cluster, and be expelled again and again.
    */
   private static boolean isWorthRestarting(
       ClusterNode node, List<Report> holders, @Nullable Majorities left) {
@@ -381,8 +371,7 @@ public final class Arbiter {
   }
 
   /**
-   * The majorities without the nodes that are silent, about to end, or have a failed member. Null
-   * while the groups of this process are unknown.
+   * Returns the groups and their available processes, excluding nodes that are silent, leaving, or have a failed member. Returns null while the local groups are unknown.
    */
   private @Nullable Majorities remaining(Map<ClusterNode, Report> recent) {
     List<Majorities.Group> here = port.groups();
@@ -421,9 +410,7 @@ public final class Arbiter {
   }
 
   /**
-   * Whether the node runs, and a group would lose its majority with it. This holds up every bar and
-   * every expulsion, whatever its cause. A node that has resigned ends in any case, and one of
-   * another epoch has no member that this epoch could use.
+   * Returns true if the node is running and a group would lose its majority without it. Such a node is never barred or expelled. The exceptions are a node that has resigned, which ends anyway, and a node of another epoch, whose member this epoch cannot use.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
     Map<ClusterNode, Report> recent = attendance.recent(nowNanos);

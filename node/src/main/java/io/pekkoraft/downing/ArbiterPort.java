@@ -4,26 +4,26 @@ import io.pekkoraft.coordination.TableView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link Arbiter} learns from its own process. */
+/** The information that an {@link Arbiter} needs from its process. */
 public interface ArbiterPort {
 
-  /** What the connections show of the process of an admitted node. */
+  /** The state of the connection to an admitted node. */
   enum Sign {
     NONE,
     ANSWERS,
-    /** It has closed its connection, and its machine has refused the next. */
+    /** The connection was closed, and a new connection was refused. */
     REFUSES,
-    /** Another process answers at its address. */
+    /** Another process answers at the node's address. */
     REPLACED
   }
 
   /** The epoch of this member, or 0 while it is unknown. */
   long epoch();
 
-  /** What this member has applied. */
+  /** Returns this member's applied state. */
   TableView table();
 
-  /** The groups that have a member in this process, or null until they have been asked. */
+  /** Returns the groups with a member in this process, or null while their status is being queried. */
   @Nullable List<Majorities.Group> groups();
 
   /** Whether the process at this address has a member, and so may have an arbiter. */

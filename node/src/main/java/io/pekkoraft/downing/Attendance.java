@@ -23,7 +23,7 @@ final class Attendance {
   private boolean hasHeardAdmitted;
 
   /**
-   * Whether a node has stayed admitted through a pause for which a leader would have expelled it.
+   * True if an admitted node reports a pause so long that a working leader would have expelled it.
    */
   private boolean hadOutage;
 
@@ -38,7 +38,7 @@ final class Attendance {
     this.times = times;
   }
 
-  /** The arbiter could not listen before this time, so earlier silence does not count. */
+  /** Restarts all timeouts, because the arbiter could not receive reports before this time. */
   void restart(long nowNanos) {
     heard.clear();
     sinceNanos = nowNanos;
@@ -73,18 +73,18 @@ final class Attendance {
     return recent;
   }
 
-  /** Whether the node has not reported for the short wait, after the end of its lease. */
+  /** Returns true if the node has not reported for its lease duration plus the short wait. */
   boolean hasMissedRenewals(ClusterNode node, long nowNanos) {
     return isLate(node, times.shortWaitNanos(), nowNanos);
   }
 
-  /** The same for the long wait, and for the time to reconnect if there was an outage. */
+  /** Returns true if the node has not reported for its lease duration plus the long wait, and has had time to reconnect. */
   boolean isSilent(ClusterNode node, long nowNanos) {
     return isLate(node, times.longWaitNanos(), nowNanos) && !mayReconnect(node, nowNanos);
   }
 
   /**
-   * Whether the arbiter has not heard the node since it began to listen, and need not expect it.
+   * Returns true if the node has not reported since {@link #restart}, and has had time to reconnect.
    */
   boolean isUnheard(ClusterNode node, long nowNanos) {
     return !heard.containsKey(node) && !mayReconnect(node, nowNanos);
@@ -97,7 +97,7 @@ final class Attendance {
         : nowNanos - last.atNanos() >= times.electionNanos() + waitNanos;
   }
 
-  /** Whether the latest report of such a node is of 0.3.0. */
+  /** Returns true if the latest report of any matching node has the format of release 0.3.0. */
   boolean hasHeardOlder(Predicate<ClusterNode> which) {
     return heard.values().stream()
         .anyMatch(one -> !one.report().canWait() && which.test(one.report().node()));
@@ -113,14 +113,13 @@ final class Attendance {
   }
 
   /**
-   * Whether no node at all reports. A leader outside the Cluster cannot tell that from a failure of
-   * its own network, and no node is waiting to take work over.
+   * Returns true if no node reports at all. The leader's own network may have failed, and an expulsion would not help, because no node could take over the work.
    */
   private boolean isIsolated(long nowNanos) {
     return nowNanos - lastReportNanos >= Math.max(times.shortWaitNanos(), times.gapNanos());
   }
 
-  /** Connections take time to come back after an outage. */
+  /** Returns true while the node is still allowed time to reconnect after an outage. */
   private boolean mayReconnect(ClusterNode node, long nowNanos) {
     boolean followsOutage = (hadOutage || !hasHeardAdmitted) && !isComplete(nowNanos);
     boolean followsIsolation =

@@ -16,14 +16,12 @@ import java.util.function.Predicate;
 /**
  * The nodes that get no more leases, and how long their expulsions have to wait.
  *
- * <p>The short wait always applies, so gated handlers are safe by the clocks alone. A node that may
- * still run without knowing of its bar gets the long wait, for its streams and other work. One that
- * has left gets its removal margin, unless its work is known to have ended.
+ * <p>The short wait of {@link DowningTimes} always applies, so the safety of gated handlers depends only on the clocks. A node that may be running without knowing that it is barred gets the long wait, to stop its streams and other work. A node that has left gets its removal margin, unless its work is known to have ended.
  */
 final class Bars {
   /**
-   * @param atNanos on the arbiter's clock
-   * @param echoNanos on the node's clock
+   * @param atNanos the time of the grant on the arbiter's clock
+   * @param echoNanos the send time of the report on the node's clock
    */
   private record Grant(long atNanos, long echoNanos) {}
 
@@ -75,7 +73,7 @@ final class Bars {
     }
   }
 
-  /** The cause {@code LEFT} tells the nodes that the arbiter has kept the margin. */
+  /** Records a removal margin. The cause becomes {@code LEFT}, which tells the nodes that the arbiter waits for the margin. */
   void onMargin(Margin margin, long nowNanos) {
     if (has(margin.node())) {
       causes.replace(margin.node(), Cause.DOWNED, Cause.LEFT);
@@ -124,7 +122,7 @@ final class Bars {
     grants.put(report.node(), new Grant(nowNanos, echoNanos));
   }
 
-  /** A busy node before 0.5.0 resigns too, but only some seconds after its removal. */
+  /** Records a resignation. Releases before 0.5.0 resign even when busy, some seconds after their removal, so their margin still applies. */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);
     if (report.handOff() != HandOff.UNKNOWN || !marginEndNanos.containsKey(report.node())) {
@@ -132,10 +130,10 @@ final class Bars {
     }
   }
 
-  /** A node that says that it has stopped stays so, unless a lease can still reach it in time. */
+  /** Shortens the wait for a node that reports that it has stopped, unless a lease in flight could still restart it. */
   void onRefusal(Report report) {
     if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
-      shortenWait(report.node()); // It keeps the times of 0.3.0.
+      shortenWait(report.node()); // The node uses the short timeouts of 0.3.0.
     }
     Grant last = grants.get(report.node());
     long lastsNanos = times.electionNanos() + times.openNanos();
@@ -165,7 +163,7 @@ final class Bars {
       return nowNanos - resigned >= times.graceNanos();
     }
     long waitNanos = withShortWait.contains(node) ? times.shortWaitNanos() : times.longWaitNanos();
-    // The leases of other leaders ended before this election, unless it came by a transfer.
+    // The leases of other leaders ended before this election, except after a leadership transfer.
     long earlierNanos =
         present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
     Grant last = grants.get(node);

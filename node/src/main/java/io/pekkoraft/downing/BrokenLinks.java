@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long the links between nodes have been broken, and applies {@link CutRule} in time.
+ * Tracks how long the links between nodes have been broken, and applies {@link CutRule} after {@code heal-within}.
  */
 final class BrokenLinks {
   private static final int MAX_NAMED = 10;
@@ -29,7 +29,7 @@ final class BrokenLinks {
   private String description = "";
 
   /**
-   * @param longestStepNanos a longer time between two decisions was a pause, or another leader's
+   * @param longestStepNanos the most that a link ages between two calls. A longer gap means that this process was paused or did not lead
    */
   BrokenLinks(long healWithinNanos, long longestStepNanos) {
     this.longestStepNanos = longestStepNanos;
@@ -42,7 +42,7 @@ final class BrokenLinks {
     description = "";
   }
 
-  /** Names the links of the latest decision for as long as any link is broken. */
+  /** Describes the links behind the latest decision, or returns an empty string once all have healed. */
   String describe() {
     return description;
   }
@@ -55,9 +55,9 @@ final class BrokenLinks {
   /**
    * Returns the nodes to expel now.
    *
-   * @param reports of the nodes that are granted leases, the oldest node first
-   * @param isAbsent true of an admitted node that has no recent report
-   * @param isStranger true of a member that has never asked for a lease
+   * @param reports the reports of the lease holders, oldest node first
+   * @param isAbsent matches admitted nodes without a recent report
+   * @param isStranger matches Cluster nodes that have never requested a lease
    */
   List<ClusterNode> decide(
       List<Report> reports,
@@ -82,7 +82,7 @@ final class BrokenLinks {
       }
     }
     decidedNanos = nowNanos;
-    // A gap in a node's reports does not restart the time of a link, because a bad one has gaps.
+    // Missing reports do not reset a link's age, because a bad link loses reports too.
     agesNanos.keySet().stream().filter(link -> isAbsent.test(link.from())).forEach(suspended::add);
     agesNanos.keySet().removeIf(link -> !broken.contains(link) && !suspended.contains(link));
     if (broken.isEmpty()) {
@@ -93,7 +93,7 @@ final class BrokenLinks {
     if (known == null || brokenFor(broken, healWithinNanos).isEmpty()) {
       return List.of();
     }
-    // The nodes notice one cut at different times, so somewhat younger links belong to it too.
+    // Nodes notice the same cut at different times, so include links that broke somewhat later.
     List<Link> lasting = brokenFor(broken, healWithinNanos / 2);
     List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
     Set<ClusterNode> withoutLease =

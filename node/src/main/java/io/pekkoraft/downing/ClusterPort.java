@@ -34,21 +34,21 @@ public interface ClusterPort {
   /**
    * Sends the entities and singletons of this node their stop messages.
    *
-   * @param withinNanos those that remain after this time are stopped without them
+   * @param withinNanos the time after which the remaining actors are stopped by force
    */
   void stopWork(long withinNanos);
 
-  /** Whether {@link #stopWork} still waits for some actors. It does so until its time is over. */
+  /** Returns true until the actors of {@link #stopWork} have stopped or its timeout has passed. */
   default boolean isStopping() {
     return false;
   }
 
-  /** Whether some entity has not ended. One that was told to stop can still be in a handler. */
+  /** Returns true if any entity is alive, including one that was told to stop but is still in a handler. */
   default boolean hasEntities() {
     return false;
   }
 
-  /** The same for Pekko's singletons. */
+  /** Returns true if any Cluster Singleton is alive on this node. */
   default boolean hasSingletons() {
     return false;
   }

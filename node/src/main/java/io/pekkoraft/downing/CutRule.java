@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the fewest nodes without which all others reach each other: a minimum vertex cover of the
+ * Chooses the fewest nodes to expel so that the rest are fully connected: a minimum vertex cover of the
  * broken links, found by branch and bound. Among equally small choices it takes the one with the
  * fewest voters, and then the one with the youngest nodes.
  *
- * <p>Nodes that get no lease in time do no work, so any number of them goes before one that runs.
+ * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling one running node.
  */
 final class CutRule {
-  /** The problem is NP-hard, so the search ends here with the best choice that it has found. */
+  /** The problem is NP-hard, so the search returns its best result after this many steps. */
   private static final int MAX_STEPS = 5_000;
 
   private static final long RUNNING_COST = 1L << 50;
@@ -54,7 +54,7 @@ final class CutRule {
   }
 
   /**
-   * @param nodes the oldest first; they include both ends of each link
+   * @param nodes the candidates, oldest first, including both ends of each link
    * @return empty if every choice would cost a group its majority
    */
   static List<ClusterNode> fewest(
@@ -82,7 +82,7 @@ final class CutRule {
       bestCost = cost;
       return;
     }
-    // Either this node goes, or all nodes go that it is cut from.
+    // Expel either this node, or all nodes to which its links are broken.
     BitSet withNode = (BitSet) chosen.clone();
     withNode.set(next);
     search(withNode);
@@ -105,7 +105,7 @@ final class CutRule {
     return worst;
   }
 
-  /** Broken links that share no node cost one node each. */
+  /** Returns a lower bound of the remaining cost: each of a set of disjoint broken links needs one expulsion. */
   private long leastFurtherCost(BitSet chosen) {
     BitSet used = (BitSet) chosen.clone();
     long cost = 0;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A message between a node and the arbiter. It may be lost, repeated, reordered or relayed. */
 public sealed interface DowningMessage {
 
-  /** The node that asks, or is answered. */
+  /** Returns the node that sends the report or receives the verdict. */
   ClusterNode node();
 
   /** The epoch of the coordination group that the sender belongs to. */
@@ -19,13 +19,13 @@ public sealed interface DowningMessage {
     UNKNOWN,
     /** None of the other cases applies, as on a node that does not leave. */
     OPEN,
-    /** Its shutdown goes on although some entities have not ended. */
+    /** The node's shutdown continues although some entities have not stopped. */
     OVERDUE,
-    /** All its entities have ended in time, and no further one can run. */
+    /** All entities have stopped in time, and no new entity can start. */
     COMPLETE
   }
 
-  /** How much longer a node that has left may still work, unless it is known to have ended. */
+  /** The remaining removal margin of a node that has left, during which it may still be working. */
   record Margin(ClusterNode node, long leftNanos) {}
 
   /**
@@ -33,20 +33,19 @@ public sealed interface DowningMessage {
    *
    * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
-   * @param lacksLease true if it has stopped or has long been paused, or has never had a lease
-   * @param hadOutage true during a pause for which a leader would have expelled it, and for the
-   *     time to reconnect after it
+   * @param lacksLease true if the node has stopped, has been paused for long, or has never had a lease
+   * @param hadOutage true during a pause so long that a working leader would have expelled the node, and during the reconnect period afterwards
    * @param logDecides false while the node still has another downing provider
    * @param hasFailedMember true if its process has a member of some group that does not take part
    * @param resigned null unless the node has stopped its work for good
    * @param members the UIDs of the members that it knows
    * @param departed members that were downed or removed, and whose expulsion it has not seen
    * @param unreachable members that this node itself cannot reach
-   * @param canWait false if the node, or a member that relays the report, is of 0.3.0
+   * @param canWait false if the node, or a member that relays the report, runs release 0.3.0
    * @param hasStopped true if none of its entities and singletons is left
-   * @param lost those unreachable members that it has not reached for {@code stop-after}
-   * @param groups those with a member in its process; empty while the node sees no fault
-   * @param margins of those departed members that Pekko has removed without downing them
+   * @param lost the nodes that have been unreachable for {@code stop-after}
+   * @param groups the groups with a member in the node's process; empty while the node sees no fault
+   * @param margins the removal margins of the departed nodes that Pekko removed without downing them
    */
   record Report(
       ClusterNode node,
@@ -83,7 +82,7 @@ public sealed interface DowningMessage {
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
-   * @param isPatient false while a member of 0.3.0 could become the leader
+   * @param isPatient false if the node must use the timeouts of 0.3.0, because a member of that release could become leader
    * @param isBarred true if the node is about to be expelled
    * @param holdsShards true while the handoff of some node is overdue
    * @param handedOff the UIDs of those departed nodes whose handoff is complete

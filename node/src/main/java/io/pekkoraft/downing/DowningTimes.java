@@ -5,11 +5,10 @@ import io.pekkoraft.rules.ClockDrift;
 /**
  * The durations of the protocol, in nanoseconds. {@code reference.conf} explains them.
  *
- * <p>There are two waits after the end of a lease. The short one lets the gate close, and so keeps
- * handlers apart. The long one also lets a node that still runs stop everything else.
+ * <p>The arbiter waits between the end of a node's lease and its expulsion. The <em>short wait</em> lets the node's gate close, so that its message handlers never overlap with their successors. The <em>long wait</em> also lets a running node stop all its other work.
  *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
- * @param olderStopAfterNanos what {@code stop-after} is in 0.3.0 with the same configuration
+ * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same configuration
  */
 public record DowningTimes(
     long electionNanos,
@@ -76,25 +75,24 @@ public record DowningTimes(
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
-  /** How long after the end of its lease a node has certainly begun its last handler. */
+  /** Returns the time after the end of a lease by which the gate has closed and the handler grace has passed. */
   long shortWaitNanos() {
     return Math.min(stopAfterNanos, SHORT_NANOS) + graceNanos();
   }
 
-  /** How long after the end of its lease a node that runs has stopped its work. */
+  /** Returns the time after the end of a lease by which a running node has stopped its work. */
   long longWaitNanos() {
     return stopAfterNanos + graceNanos();
   }
 
   /**
-   * The arbiter acts on a proof of its leadership up to this age, at least while it can open a
-   * gate.
+   * Returns the maximum age of the last quorum acknowledgement at which the arbiter still acts. It covers the whole time in which a granted lease could open a gate.
    */
   long proofNanos() {
     return Math.max(gapNanos(), electionNanos + shortWaitNanos());
   }
 
-  /** The arbiter begins the long wait again only after it could not listen for this long. */
+  /** Returns the longest interruption of the arbiter that does not restart the long wait. */
   long gapNanos() {
     return Math.max(electionNanos, stopAfterNanos / 10);
   }

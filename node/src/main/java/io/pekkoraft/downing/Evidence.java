@@ -29,7 +29,7 @@ final class Evidence {
   }
 
   /**
-   * @param canSpare a node that is only lost may have been kept in a cut because a group needs it
+   * @param canSpare tests whether all groups keep their majority without a node. A needed node may be unreachable but still running
    */
   List<ClusterNode> dead(
       Roster roster,
@@ -39,7 +39,7 @@ final class Evidence {
     List<ClusterNode> admitted = roster.admitted();
     long reporting = admitted.stream().filter(recent::containsKey).count();
     boolean allHaveRestarted = allHaveRestarted(reporting, roster, recent, nowNanos);
-    // A firewall refuses connections too, and must not cost most nodes at once.
+    // A firewall also refuses connections, so refusals must not expel most nodes at once.
     boolean believesRefusals = 2 * reporting >= admitted.size();
     return admitted.stream()
         .filter(node -> attendance.hasMissedRenewals(node, nowNanos))
@@ -55,8 +55,7 @@ final class Evidence {
   }
 
   /**
-   * The arbiter's own long wait begins again with each election and each long pause of its process.
-   * The nodes remember across those that none of them has reached a node for that long.
+   * Returns true if no reporting node reaches this node, and one has not reached it for {@code stop-after}. Unlike the arbiter's own timer, the nodes' timers survive elections and pauses of the leader.
    */
   private static boolean isLost(
       ClusterNode node, List<ClusterNode> admitted, Map<ClusterNode, Report> recent) {
@@ -65,7 +64,7 @@ final class Evidence {
         && reports.stream().allMatch(one -> one.unreachable().contains(node));
   }
 
-  /** Whether the process of this very node is known to run. */
+  /** Returns true if this node, rather than a successor at its address, is known to be running. */
   boolean runs(ClusterNode node, Roster roster, Map<ClusterNode, Report> recent) {
     return recent.containsKey(node)
         || (port.signOf(node) == Sign.ANSWERS && !isReplaced(node, roster, recent));
@@ -77,7 +76,7 @@ final class Evidence {
             .anyMatch(other -> other.address().equals(node.address()) && !roster.isExpelled(other));
   }
 
-  /** After a restart at new addresses, the only evidence is a Cluster that waits in vain. */
+  /** Detects a full restart at new addresses: for some time, no admitted node reports while a new Cluster does. */
   private boolean allHaveRestarted(
       long reporting, Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {
     boolean wasDeserted = isDeserted;

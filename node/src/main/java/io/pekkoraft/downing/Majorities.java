@@ -12,21 +12,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes that the groups need, by address. An expelled node ends, and its members with it.
+ * Decides whether the groups keep their majorities without certain nodes. Expelling a node also stops the members in its process.
  *
- * @param running the processes that are known to run
+ * @param running the addresses of the processes that are known to be running
  */
 public record Majorities(List<Group> groups, Set<String> running) {
 
   /**
-   * What a process knows of one group.
+   * One process's view of a group.
    *
    * @param configuration the members, with their present addresses
    * @param leader null if it is unknown
    */
   public record Group(Configuration configuration, @Nullable NodeId leader) {
 
-    /** Keeps only what decides a majority, so that a thousand groups give few different values. */
+    /** Keeps only the data that affects a majority, so that many groups collapse into a few distinct values. */
     public static Group of(Configuration configuration, @Nullable NodeId leader) {
       List<Member> voters =
           configuration.members().stream()
@@ -44,8 +44,7 @@ public record Majorities(List<Group> groups, Set<String> running) {
     }
 
     /**
-     * A witness votes for no member that lacks one of its entries, and only the leader is sure to
-     * have them all. So witnesses count only if the leader stays.
+     * Returns true if these voters can elect a leader. Witnesses count only if the current leader stays, because any other member may lack entries that a witness has, and would not get its vote.
      */
     private boolean worksWith(List<NodeId> voters) {
       boolean keepsLeader = leader != null && voters.contains(leader);
@@ -63,8 +62,7 @@ public record Majorities(List<Group> groups, Set<String> running) {
   }
 
   /**
-   * A member behind a cut knows no leader, and so could not count on a witness. It is overruled by
-   * a process that knows the leaders of all groups with those members.
+   * Merges the views of several processes. A member that is cut off knows no leader, so its view would not count witnesses. That view is dropped if another process knows the leaders of all groups with the same members.
    *
    * @param views the groups of each process
    */

@@ -22,17 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's side of the protocol: it holds the lease, pauses and stops the node's work without it,
- * and carries out the expulsions of the log. It never downs another node by its own decision.
+ * and carries out committed expulsions. It never downs another node by its own decision.
  *
- * <p>A node is bound for life to one epoch of the coordination group: that of its process's member,
- * or else that of its first verdict. It takes neither leases nor expulsions from any other, which
- * may have forgotten that this node was expelled. When a successor answers, or only an unrelated
- * epoch, the node ends, so that its process restarts as a new node. {@link Arbiter} has the rest of
- * the safety argument.
+ * <p>A node is permanently bound to one epoch of the coordination group, taken from the local member or else from the first verdict. It ignores leases and expulsions of other epochs, which may have forgotten that this node was expelled. The node terminates when a successor epoch answers, or when only an unrelated epoch does, so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
  *
- * <p>A node that could never learn of its expulsion ends by itself: when it has stopped on the side
- * of a cut that the Split Brain Resolver would end, or when most arbiters have quarantined it. The
- * lack of a lease alone ends no node.
+ * <p>A node also terminates if it could never learn of its expulsion. This applies when it has stopped on the side of a partition that the Split Brain Resolver would down, or when most arbiters have quarantined it. A missing lease alone never terminates a node, because a slow election would then terminate all nodes.
  *
  * <p>Pekko removes a node that shuts down when the phases time out, whether its work has ended or
  * not. So a node reports its resignation only if its entities and singletons have ended in time.
@@ -48,9 +42,9 @@ public final class NodeAgent {
     WAITING,
     RUNNING,
     PAUSED,
-    /** They start again with the next lease. */
+    /** The actors are stopped, and start again with the next lease. */
     STOPPED,
-    /** They never start again. */
+    /** The actors are stopped permanently. */
     ENDED
   }
 
@@ -70,15 +64,15 @@ public final class NodeAgent {
   /** The departed nodes whose handoff is complete. A later leader may never hear from them. */
   private final Set<ClusterNode> handedOff = new HashSet<>();
 
-  /** Whether a shutdown has had to stop such actors by force, so that their futures may run on. */
+  /** True if a shutdown stopped entities by force, so their futures may still be running. */
   private boolean hasAbortedEntities;
 
   private boolean hasAbortedSingletons;
 
-  /** The end of the latest lease that came in time. */
+  /** The end of the latest lease that arrived in time to open the gate. */
   private long untilNanos;
 
-  /** The end of the latest lease of all. No arbiter's long wait begins before it. */
+  /** The end of the latest lease, even if it arrived too late. No arbiter's long wait begins earlier. */
   private long grantedNanos;
 
   private volatile long openUntilNanos;
@@ -86,24 +80,24 @@ public final class NodeAgent {
   private State state = State.WAITING;
   private long epoch;
 
-  /** Whether a successor of that epoch has answered. */
+  /** True if a successor of the node's epoch has answered. */
   private boolean isReplaced;
 
-  /** What the latest verdict has said. */
+  /** False if the node must use the timeouts of release 0.3.0, according to the latest verdict. */
   private boolean isPatient;
 
   private boolean holdsShards;
   private long latestEchoNanos;
 
-  /** How long the node has run since the end of its lease, which leaves out a freeze. */
+  /** The time since the end of the lease, excluding time in which the process was frozen. */
   private long lackedNanos;
 
-  /** How long it has run without a lease on the losing side of a cut. */
+  /** The time without a lease on the losing side of a partition. */
   private long losingNanos;
 
   private long tickedNanos;
 
-  /** A clock that stands still in a freeze and in an outage, after which all get time to report. */
+  /** A clock that stops during freezes and outages, so that they do not count as another node's unreachability. */
   private long runningNanos;
 
   private final Map<ClusterNode, Long> unreachableSinceNanos = new HashMap<>();
@@ -111,7 +105,7 @@ public final class NodeAgent {
   /** When the node's own epoch last answered. */
   private long answeredNanos;
 
-  /** Until then the node reports its latest outage, so that a further leader learns of it too. */
+  /** The node reports its latest outage until this time, so that the next leader learns of it too. */
   private long reconnectedByNanos;
 
   /**
@@ -149,16 +143,14 @@ public final class NodeAgent {
   }
 
   /**
-   * Whether a singleton may start. A member that was downed without the log may still run it, until
-   * that member is expelled.
+   * Returns true if a singleton may start. A node that Pekko has downed or removed may still run the singleton until that node is expelled.
    */
   public boolean mayStart(long nowNanos) {
     return mayRun(nowNanos) && departed.isEmpty();
   }
 
   /**
-   * Whether a shard may start. It need not wait for a node that has only singletons left. But its
-   * coordinator can learn of a removal before this node does, so overdue entities hold it earlier.
+   * Returns true if a shard may start. Shards do not wait for a departed node that has only singletons left. They wait for overdue entities even before the removal, because the shard coordinator can learn of a removal before this node does.
    */
   public boolean mayStartShard(long nowNanos) {
     return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
@@ -225,7 +217,7 @@ public final class NodeAgent {
     }
   }
 
-  /** The member drops everything that Pekko's remoting brings from this node, for good. */
+  /** Records that another node permanently drops this node's messages over Pekko's remoting. */
   public void onQuarantinedBy(ClusterNode member) {
     if (members.contains(member)) {
       quarantinedBy.add(member);
@@ -233,10 +225,10 @@ public final class NodeAgent {
   }
 
   /**
-   * Ends a node without work if it is shut out by most members of its Cluster that have an arbiter.
+   * Terminates this node if it runs no work and most Cluster nodes with an arbiter have quarantined it.
    *
    * @param arbiters the addresses of the processes with a member of the coordination group
-   * @param isConnected true of an address with a direct connection, which a quarantine spares
+   * @param isConnected tests whether an address has a direct connection, which a quarantine does not affect
    */
   public void endIfShutOut(Set<String> arbiters, Predicate<String> isConnected) {
     if (state != State.STOPPED && state != State.WAITING) {
@@ -313,7 +305,7 @@ public final class NodeAgent {
         cluster.hasFailedMember(),
         resigned != null && hasWorkEnded() && !hasAbortedWork() ? resigned : null,
         members.stream().map(ClusterNode::uid).toList(),
-        // An ending node is told that all members are removed, and its resignation may not be out.
+        // Pekko tells a terminating node that all nodes are removed, which must not be reported.
         resigned == null ? List.copyOf(departed) : List.of(),
         unreachable,
         true,
@@ -329,7 +321,7 @@ public final class NodeAgent {
     return runningNanos - sinceNanos >= configured.stopAfterNanos();
   }
 
-  /** A node may not have given up yet when a cut is decided. */
+  /** A long pause counts as lacking a lease, because the arbiter may resolve a cut before the node stops. */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
   }
@@ -372,15 +364,14 @@ public final class NodeAgent {
   }
 
   /**
-   * An arbiter before 0.5.0 knows no margin, and expels a busy node that has left as {@code
-   * DOWNED}. This node then keeps the margin itself, while the verdicts repeat that expulsion.
+   * Returns true if an expulsion arrives before the removal margin has passed. An arbiter before 0.5.0 ignores the margin, and expels a busy node that has left as {@code DOWNED}. This node then waits for the margin itself; later verdicts repeat the expulsion.
    */
   private boolean isEarly(Expulsion expulsion, long nowNanos) {
     return expulsion.cause() == Cause.DOWNED
         && marginEndNanos.getOrDefault(expulsion.node(), nowNanos) - nowNanos > 0;
   }
 
-  /** Every arbiter waits for the time that the gate stays open beyond the lease. */
+  /** Extends the lease. The gate stays open somewhat longer, which every arbiter's wait allows for. */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {
       grantedNanos = endNanos;
@@ -399,9 +390,7 @@ public final class NodeAgent {
   }
 
   /**
-   * A node follows another epoch by ending. An unrelated one may be a leftover, and must not end it
-   * during a mere election. No epoch ends a process with a member of the node's epoch, because that
-   * group may need the member, and the restart would change nothing.
+   * Terminates the node if it should restart in the other epoch. An unrelated epoch may be obsolete, so it must not terminate the node during an ordinary election. A process with a member of the node's own epoch keeps running: that group may need the member, and a restart would change nothing.
    */
   private void onOtherEpoch(Relation other, long nowNanos) {
     isReplaced |= other == Relation.SUCCESSOR;
@@ -433,8 +422,7 @@ public final class NodeAgent {
 
   /** To be called at every heartbeat interval. */
   public void tick(long nowNanos) {
-    // A node that has stood still could not ask for a lease, and is not expelled yet if it gets
-    // one.
+    // Do not count a freeze: the node could not request a lease, and may still get one.
     long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
     runningNanos += mayRun(nowNanos) ? ranNanos : 0;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
@@ -470,7 +458,7 @@ public final class NodeAgent {
     }
   }
 
-  /** The resolver's default rule: the larger side stays, or else that of the lowest address. */
+  /** Applies the Split Brain Resolver's default rule: the larger side wins, and the lowest address breaks a tie. */
   private boolean isOnLosingSide() {
     List<Boolean> reached =
         members.stream()

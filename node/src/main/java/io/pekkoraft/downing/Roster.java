@@ -14,11 +14,9 @@ import java.util.stream.Stream;
 
 /**
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
- * are the Cluster that the log serves.
+ * form the Cluster that the coordination group serves.
  *
- * <p>A node is an ordinary entry of the table, whose holder is no session and whose name nobody
- * offers. So a member that knows nothing of downing stores the entry and leaves it alone. One more
- * entry of that kind names the epoch that the roster belongs to.
+ * <p>Each node is stored as an ordinary table entry. No session holds or offers its name, so a member without downing support leaves the entry unchanged. One more such entry records the epoch of the roster.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";
@@ -59,7 +57,7 @@ public final class Roster {
     return present == table ? this : new Roster(present);
   }
 
-  /** Whether this epoch has taken the roster over. Until then it is a predecessor's, or empty. */
+  /** Returns true if this epoch has taken over the roster. Until then the roster is inherited or empty. */
   boolean belongsTo(long epoch) {
     TableEntry entry = table.entry(EPOCH);
     return entry != null && entry.holder().life() == epoch;

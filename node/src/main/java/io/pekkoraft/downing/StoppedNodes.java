@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Finds the nodes that stay stopped although they are granted leases, because the verdicts are lost
- * or arrive too late. Pekko may see nothing wrong with such a node, and leaves it its shards.
+ * or arrive too late. Pekko may consider such a node healthy, and would not move its shards.
  */
 final class StoppedNodes {
   private final long patienceNanos;
@@ -33,7 +33,7 @@ final class StoppedNodes {
       clear(); // The leader itself may be the slow one.
       return List.of();
     }
-    // A gap in a node's reports does not restart its time, because a bad link has such gaps.
+    // Missing reports do not reset a node's timer, because a bad link loses reports too.
     sinceNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
     holders.stream().filter(one -> !one.lacksLease()).map(Report::node).forEach(sinceNanos::remove);
     stopped.forEach(node -> sinceNanos.putIfAbsent(node, nowNanos));

@@ -22,7 +22,7 @@ class CoordinationTableTest {
   private final CoordinationTable table = new CoordinationTable();
 
   @Test
-  void a_name_is_assigned_by_a_command_that_knows_its_token() {
+  void a_command_takes_effect_only_if_its_expected_token_matches() {
     assertThat(apply(5, new Assign("x", 0, A, "", 0))).isEqualTo(new TableResult(Status.DONE, 5));
     assertThat(apply(6, new Assign("x", 0, B, "", 0)))
         .isEqualTo(new TableResult(Status.OTHER_TOKEN, 5));
@@ -37,7 +37,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void a_view_stays_as_it_was() {
+  void later_commands_do_not_change_a_view() {
     apply(5, new Assign("x", 0, A, "", 0));
     TableView before = table.view();
     apply(6, new Assign("y", 0, A, "", 0));
@@ -49,7 +49,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void what_is_no_command_is_refused_by_a_result_whatever_it_is() {
+  void a_corrupt_command_returns_malformed_and_changes_nothing() {
     apply(5, new Assign("x", 0, A, "", 0));
     byte[] good = new Assign("x", 5, B, "owner", 7_000_000).toBytes();
     SplittableRandom random = new SplittableRandom(1);
@@ -65,9 +65,8 @@ class CoordinationTableTest {
     assertThat(table.view().entry("x")).isEqualTo(new TableEntry("x", 5, A, "", 0));
   }
 
-  /** With a checksum that fits, as an enemy would send it. */
   @Test
-  void well_framed_nonsense_is_refused_too_and_never_breaks_a_snapshot() throws IOException {
+  void corrupt_commands_with_valid_checksums_never_break_a_snapshot() throws IOException {
     byte[] good = new Assign("x", 0, A, "owner", 7_000_000).toBytes();
     SplittableRandom random = new SplittableRandom(2);
     for (int run = 0; run < 20_000; run++) {
@@ -86,7 +85,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void there_is_a_limit_to_the_names() {
+  void a_full_table_rejects_new_names() {
     for (int i = 0; i < CoordinationLimits.MAX_TABLE_NAMES; i++) {
       apply(i + 1, new Assign("n" + i, 0, A, "", 0));
     }
@@ -95,7 +94,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void a_snapshot_makes_the_same_table_and_a_broken_one_changes_nothing() throws IOException {
+  void a_snapshot_restores_the_table_and_a_truncated_snapshot_changes_nothing() throws IOException {
     apply(5, new Assign("b", 0, A, "", 0));
     apply(6, new Assign("a", 0, B, "größe", 1_000_000_000));
     byte[] snapshot = snapshot(table);
@@ -113,7 +112,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void tokens_follow_the_time_of_day_and_grow_also_when_it_stands_still_or_goes_back() {
+  void tokens_follow_the_clock_and_increase_even_if_it_stops_or_goes_back() {
     assertThat(give(5, 1_000_000)).isEqualTo(1_000_000);
     assertThat(give(6, 1_000_000)).isEqualTo(1_000_001);
     assertThat(give(7, 999_000)).isEqualTo(1_000_002);
@@ -134,14 +133,14 @@ class CoordinationTableTest {
     assertThat(give(old, 6, 3_000_500)).isGreaterThan(last);
   }
 
-  /** The greatest whole number that JavaScript tells from the next is below 2^53. */
+  /** JavaScript represents integers exactly only below 2^53. */
   @Test
-  void no_clock_makes_a_token_that_json_cannot_carry() {
+  void tokens_fit_into_a_json_number_for_any_clock_value() {
     assertThat(give(5, CoordinationLimits.MAX_TIME_OF_DAY_MICROS)).isLessThan(1L << 53);
     assertThat(give(6, CoordinationLimits.MAX_TIME_OF_DAY_MICROS + 1)).isLessThan(1L << 53);
   }
 
-  /** The names differ, so that nobody has to know who has one. */
+  /** Assigns a new name and returns its token. */
   private long give(long index, long micros) {
     return give(table, index, micros);
   }
@@ -154,8 +153,7 @@ class CoordinationTableTest {
   }
 
   /**
-   * Index, command and result, as the version wrote them whose tokens were indexes; and the
-   * snapshot after them.
+   * The index, command and result of each entry as written by version 1, whose tokens were log indexes.
    */
   private static final String[] LOG_OF_VERSION_1 = {
     "2 430104773a65011273696e676c65746f6e2f696e766f69636573001a70656b6b6f3a2f2f73686f704031302e302e"
@@ -178,7 +176,7 @@ class CoordinationTableTest {
           + "ffffffff0000";
 
   @Test
-  void a_log_of_version_1_gives_the_tokens_that_it_gave_and_what_follows_greater_ones()
+  void a_version_1_log_replays_with_the_same_tokens_and_later_tokens_are_greater()
       throws IOException {
     HexFormat format = HexFormat.of();
     for (String line : LOG_OF_VERSION_1) {
@@ -197,7 +195,7 @@ class CoordinationTableTest {
 
   /** Commands and snapshots are in logs and files: these bytes may never change. */
   @Test
-  void the_bytes_of_version_2() throws IOException {
+  void the_encoding_of_version_2_is_stable() throws IOException {
     assertThat(hex(new Assign("x", 300, A, "me", 1_000_000, 200).toBytes()))
         .isEqualTo(
             "4302"
@@ -227,7 +225,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void names_owners_and_times_are_checked_where_they_enter() {
+  void invalid_names_owners_and_times_are_rejected() {
     for (String bad : new String[] {"", " ", "a b", "ü", "x".repeat(256), "\n"}) {
       assertThatThrownBy(() -> new Assign(bad, 0, A, "", 0))
           .isInstanceOf(IllegalArgumentException.class)
@@ -248,7 +246,7 @@ class CoordinationTableTest {
     return out.toByteArray();
   }
 
-  /** Without the checksum. */
+  /** Formats a frame as hex, without its checksum. */
   private static String hex(byte[] frame) {
     HexFormat format = HexFormat.of();
     return format.formatHex(frame, 0, 2) + format.formatHex(frame, 6, frame.length);

@@ -8,13 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leader's table and grants, and sessions that talk to it when a test says so. All read the
- * same clock, in milliseconds; what is proposed waits until {@link #commit}.
+ * A test fixture with one leader, whose message exchanges with sessions the test drives. They share one virtual clock in milliseconds. Proposals stay pending until {@link #commit}.
  */
 final class CoordinationWorld {
   static final long ELECTION_TIMEOUT = 500;
 
-  /** A handler has 100 ms, in true time; the clock that waits for it may be 10 % fast. */
+  /** The handler grace of 100 ms, measured on a clock that may be 10 % fast. */
   static final long GRACE = 110;
 
   static final long INTERVAL = 50;
@@ -57,8 +56,8 @@ final class CoordinationWorld {
     return fresh;
   }
 
-  /** Time passes; the leader's quorum answers all the while. */
-  @SuppressWarnings("deprecation") // in place of the member
+  /** Advances the clock and renews the leader's lease. */
+  @SuppressWarnings("deprecation") // acknowledges in place of the member
   void elapse(long millis) {
     now += millis;
     if (leadership != null) {
@@ -85,7 +84,7 @@ final class CoordinationWorld {
     proposed.addAll(grants.tick(nanos(now)));
   }
 
-  /** All that was proposed takes effect. */
+  /** Applies all pending proposals. */
   void commit() {
     List<TableProposal> all = List.copyOf(proposed);
     proposed.clear();
@@ -101,7 +100,7 @@ final class CoordinationWorld {
     all.forEach(proposal -> grants.settled(proposal, fate));
   }
 
-  /** Sessions ping, and time passes, interval by interval; everything is committed at once. */
+  /** Advances the clock while the sessions ping at each interval. Proposals commit immediately. */
   List<HoldingEvent> run(long millis, Holding... sessions) {
     List<HoldingEvent> events = new ArrayList<>();
     for (long end = now + millis; now < end; ) {

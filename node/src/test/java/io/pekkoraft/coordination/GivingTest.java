@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who is given what, and when names move. */
+/** Tests how the leader assigns and rebalances names. */
 class GivingTest {
   private static final long TTL = 3_000;
 
@@ -38,9 +38,9 @@ class GivingTest {
     }
   }
 
-  /** As a client does that runs on while the members are emptied. */
+  /** A client keeps running while the data of all members is erased. */
   @Test
-  void a_session_joins_a_group_that_was_formed_again_and_counts_its_terms_from_the_beginning() {
+  void a_session_joins_a_newly_formed_group_with_a_lower_term() {
     a.offer("x");
     world.run(300, a);
     assertThat(world.holds(a, "x")).isTrue();
@@ -56,7 +56,7 @@ class GivingTest {
   }
 
   @Test
-  void names_are_spread_over_those_that_offer_them() {
+  void names_are_spread_over_the_sessions_that_offer_them() {
     for (String name : List.of("n1", "n2", "n3", "n4", "n5")) {
       a.offer(name);
       b.offer(name);
@@ -66,12 +66,12 @@ class GivingTest {
     world.run(300, a, b, c);
     assertThat(world.table.view().heldBy(a.id())).hasSize(2);
     assertThat(world.table.view().heldBy(b.id())).hasSize(2);
-    assertThat(world.holder("n1")).isEqualTo(a.id()); // of equals the first by name
+    assertThat(world.holder("n1")).isEqualTo(a.id()); // The session name breaks a tie.
     assertThat(world.holder("n5")).isEqualTo(c.id());
   }
 
   @Test
-  void nothing_is_given_to_the_first_before_the_others_had_time_to_attach() {
+  void no_name_is_assigned_until_all_sessions_have_had_time_to_find_the_leader() {
     a.offer("x");
     world.elapse(149);
     world.meet(a);
@@ -83,7 +83,7 @@ class GivingTest {
   }
 
   @Test
-  void an_uneven_spread_that_lasts_moves_one_name_after_the_other() {
+  void a_lasting_imbalance_moves_one_name_at_a_time() {
     a.offer("n1");
     a.offer("n2");
     a.offer("n3");
@@ -108,7 +108,7 @@ class GivingTest {
   }
 
   @Test
-  void what_is_released_goes_to_another_without_a_wait() {
+  void a_released_name_is_reassigned_immediately() {
     a.offer("x");
     b.offer("x");
     world.run(300, a, b);
@@ -119,7 +119,7 @@ class GivingTest {
   }
 
   @Test
-  void what_is_released_and_wanted_by_nobody_is_removed() {
+  void a_released_name_that_no_session_offers_is_removed() {
     a.offer("x");
     world.run(300, a, b);
     a.withdraw("x");
@@ -154,7 +154,7 @@ class GivingTest {
   // --- leases
 
   @Test
-  void a_lease_is_had_by_one_and_refused_to_others_with_its_owner() {
+  void a_lease_has_one_holder_and_refusals_name_its_owner() {
     a.acquire("l", "one", nanos(TTL), nanos(world.now));
     world.meet(a);
     b.acquire("l", "two", nanos(TTL), nanos(world.now));
@@ -172,7 +172,7 @@ class GivingTest {
   }
 
   @Test
-  void the_same_owner_waits_for_its_older_session_and_then_has_it() {
+  void a_restarted_owner_gets_the_lease_after_its_old_lease_expires() {
     a.acquire("l", "one", nanos(TTL), nanos(world.now));
     world.run(100, a);
     long silentSince = world.now;
@@ -200,7 +200,7 @@ class GivingTest {
   }
 
   @Test
-  void what_is_under_way_is_not_yet_gone() {
+  void a_release_is_not_confirmed_while_an_assignment_is_pending() {
     long since = nanos(world.now);
     a.acquire("l", "one", nanos(TTL), nanos(world.now));
     world.meet(a);
@@ -217,7 +217,7 @@ class GivingTest {
   }
 
   @Test
-  void a_time_to_live_has_a_least_and_a_most() {
+  void a_time_to_live_out_of_range_is_rejected() {
     for (long wrong : new long[] {0, -1, 999_999, nanos(86_400_001)}) {
       assertThatThrownBy(() -> a.acquire("l", "one", wrong, 0))
           .isInstanceOf(IllegalArgumentException.class)
@@ -225,10 +225,10 @@ class GivingTest {
     }
   }
 
-  // --- where names act
+  // --- watched names
 
   @Test
-  void watchers_learn_where_a_name_acts_and_keep_it_over_a_change_of_the_leader() {
+  void watchers_learn_a_location_and_keep_it_across_a_leader_change() {
     a.offer("x");
     b.watch("x");
     world.run(300, a, b);

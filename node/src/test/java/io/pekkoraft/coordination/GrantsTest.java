@@ -18,7 +18,7 @@ import io.pekkoraft.coordination.TableProposal.Fate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When the leader may take what a session holds, and that it does not do so earlier. */
+/** Tests the earliest time at which the leader revokes a grant. */
 class GrantsTest {
   private final CoordinationWorld world = new CoordinationWorld();
   private final Holding a = session("a");
@@ -36,7 +36,7 @@ class GrantsTest {
     assertThat(world.holds(b, "x")).isFalse();
   }
 
-  /** Only {@code b} pings from now on. */
+  /** Lets only {@code b} ping until the leader makes a proposal, and returns the elapsed milliseconds. */
   private long untilProposed() {
     long start = world.now;
     while (world.proposed.isEmpty() && world.now - start < 60_000) {
@@ -66,7 +66,7 @@ class GrantsTest {
   }
 
   @Test
-  void while_something_is_taken_from_a_session_it_gets_no_answer() {
+  void a_session_gets_no_pong_while_a_revocation_is_pending() {
     untilProposed();
     assertThat(world.ask(a)).isNull();
     world.elapse(INTERVAL);
@@ -77,13 +77,13 @@ class GrantsTest {
   }
 
   @Test
-  void a_proposal_that_may_still_take_effect_keeps_the_session_withheld() {
+  void a_session_gets_no_pong_while_the_outcome_of_a_revocation_is_unknown() {
     untilProposed();
     world.settle(Fate.UNKNOWN);
     assertThat(world.ask(a)).isNull();
     world.tick();
-    assertThat(world.proposed).hasSize(1); // once more, the same
-    world.settle(Fate.NOT_DONE); // says nothing of the first
+    assertThat(world.proposed).hasSize(1); // the retry
+    world.settle(Fate.NOT_DONE); // The first attempt may still be applied.
     assertThat(world.ask(a)).isNull();
     world.tick();
     world.commit();
@@ -102,8 +102,8 @@ class GrantsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // in place of the member
-  void a_leader_without_proof_answers_nobody() {
+  @SuppressWarnings("deprecation") // ends the leadership in place of the member
+  void a_leader_without_a_valid_lease_sends_no_pongs() {
     world.now += 409;
     assertThat(world.ask(a)).isNotNull();
     world.now += 1;
@@ -116,7 +116,7 @@ class GrantsTest {
   }
 
   @Test
-  void the_age_of_the_proof_is_in_the_answer() {
+  void a_pong_contains_the_age_of_the_last_acknowledged_heartbeat() {
     world.now += 30;
     Pong pong = requireNonNull(world.ask(a));
     assertThat(pong.provenAgeNanos()).isEqualTo(nanos(30));
@@ -136,7 +136,7 @@ class GrantsTest {
   // --- another leader
 
   @Test
-  void a_new_leader_takes_from_who_does_not_attach_within_three_intervals() {
+  void a_new_leader_revokes_a_grant_if_its_holder_is_silent_for_three_intervals() {
     world.elapse(1);
     world.grants = new Grants(SETTINGS, world.table::view, 0);
     world.lead(8);
@@ -145,7 +145,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_new_leader_lets_go_on_who_attaches() {
+  void a_holder_that_pings_the_new_leader_keeps_its_grant() {
     world.elapse(1);
     world.grants = new Grants(SETTINGS, world.table::view, 0);
     world.lead(8);
@@ -155,7 +155,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_new_leader_by_transfer_waits_for_the_chained_leases_of_the_one_before() {
+  void after_a_transfer_the_leader_waits_for_its_predecessors_chained_leases() {
     world.elapse(1);
     long elected = world.now - 1;
     world.grants = new Grants(SETTINGS, world.table::view, 0);
@@ -166,7 +166,7 @@ class GrantsTest {
   }
 
   @Test
-  void the_leader_before_may_have_had_a_longer_election_timeout() {
+  void after_a_transfer_the_leader_allows_for_its_predecessors_longer_election_timeout() {
     world.elapse(1);
     long elected = world.now - 1;
     world.grants = new Grants(SETTINGS, world.table::view, 0);
@@ -178,7 +178,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_leader_that_is_elected_again_waits_for_what_it_granted_itself() {
+  void a_reelected_leader_waits_for_the_leases_of_its_previous_term() {
     world.elapse(1);
     world.lead(9);
     world.meet(b);
@@ -186,7 +186,7 @@ class GrantsTest {
   }
 
   @Test
-  void after_an_aborted_transfer_what_was_granted_and_proposed_in_the_term_counts_on() {
+  void grants_and_proposals_survive_an_aborted_transfer() {
     long silentSince = world.now;
     world.elapse(200);
     world.grants.following();
@@ -196,13 +196,13 @@ class GrantsTest {
     assertThat(world.now - silentSince).isEqualTo(ELECTION_TIMEOUT + GRACE);
     world.grants.following();
     world.lead(7, false, 1_000);
-    assertThat(world.ask(a)).isNull(); // withheld still
+    assertThat(world.ask(a)).isNull(); // The revocation is still pending.
     world.commit();
     assertThat(world.ask(a)).isNotNull();
   }
 
   @Test
-  void grants_that_begin_in_the_middle_of_a_term_wait_for_those_before_them() {
+  void a_coordinator_restarted_within_a_term_waits_for_earlier_proposals_and_leases() {
     Leadership present = world.lead(7, false, 1_000);
     world.elapse(10);
     long started = world.now;
@@ -210,7 +210,7 @@ class GrantsTest {
     world.grants.leading(present, world.epoch, nanos(world.now));
     assertThat(world.ask(b)).isNull();
     world.tick();
-    assertThat(world.proposed).hasSize(1); // changes nothing, but is applied after all before it
+    assertThat(world.proposed).hasSize(1); // the no-op barrier
     assertThat(world.ask(b)).isNull();
     world.settle(Fate.NOT_DONE);
     assertThat(world.ask(b)).isNull();
@@ -223,7 +223,7 @@ class GrantsTest {
   }
 
   @Test
-  void outcomes_of_an_earlier_term_decide_nothing() {
+  void outcomes_of_an_earlier_term_are_ignored() {
     untilProposed();
     TableProposal old = world.proposed.remove(0);
     world.lead(8);
@@ -234,7 +234,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_leader_that_was_held_up_calls_nobody_silent_before_it_heard_them() {
+  void a_stalled_leader_waits_for_pings_before_it_revokes_grants() {
     world.elapse(2_000);
     world.tick();
     assertThat(world.proposed).isEmpty();
@@ -245,7 +245,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_name_that_nobody_else_wants_waits_for_its_silent_holder() {
+  void a_silent_holder_keeps_a_name_that_no_other_session_offers() {
     b.withdraw("x");
     world.run(5_000, b);
     assertThat(world.holder("x")).isEqualTo(a.id());
@@ -256,7 +256,7 @@ class GrantsTest {
   // --- leases with a time to live
 
   @Test
-  void a_lease_with_a_time_to_live_is_taken_after_that_time_of_silence() {
+  void a_lease_is_revoked_when_its_holder_is_silent_for_the_time_to_live() {
     a.acquire("l", "me", nanos(3_000), nanos(world.now));
     world.run(100, a, b);
     assertThat(world.holds(a, "l")).isTrue();
@@ -279,7 +279,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_lease_that_ran_out_is_removed_though_nobody_wants_it() {
+  void an_expired_lease_is_removed_even_if_no_session_requests_it() {
     a.acquire("l", "me", nanos(3_000), nanos(world.now));
     world.run(100, a, b);
     b.withdraw("x");

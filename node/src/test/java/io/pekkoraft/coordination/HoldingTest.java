@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What a session makes of pongs, pong by pong. */
+/** Tests how a session handles pongs. */
 class HoldingTest {
   private static final Held X = new Held("x", 5, "", 0, false);
   private static final Held LEASE = new Held("l", 6, "me", nanos(2_000), false);
@@ -60,7 +60,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_chained_lease_is_counted_from_the_ping_and_the_age_of_the_proof_is_taken_off() {
+  void a_chained_lease_starts_at_the_ping_time_minus_the_age_of_the_leaders_lease() {
     holding.offer("x");
     ping(1_000);
     List<HoldingEvent> events = holding.onPong(pong(holding, 1, 1, 1_000, 30, X), nanos(1_200));
@@ -116,7 +116,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_failover_from_a_coordinator_of_an_earlier_version_is_no_restore() {
+  void a_failover_from_an_older_release_is_not_mistaken_for_a_restore() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 1, 1, 1_000, X);
@@ -150,7 +150,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_pong_that_was_overtaken_gives_nothing_back() {
+  void a_stale_pong_does_not_restore_a_lost_grant() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 2, 10, 1_000, X);
@@ -163,7 +163,7 @@ class HoldingTest {
   }
 
   @Test
-  void what_was_released_is_not_held_whatever_the_table_still_says() {
+  void a_released_grant_is_not_held_even_if_the_table_still_lists_it() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 1, 1, 1_000, X);
@@ -179,7 +179,7 @@ class HoldingTest {
   }
 
   @Test
-  void another_token_is_another_grant() {
+  void a_new_token_replaces_the_previous_grant() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 1, 1, 1_000, X);
@@ -190,7 +190,7 @@ class HoldingTest {
   }
 
   @Test
-  void pongs_for_another_boot_id_or_of_what_was_never_sent_are_ignored() {
+  void pongs_for_another_boot_id_or_an_unsent_ping_are_ignored() {
     holding.offer("x");
     assertThat(hear(1_001, 1, 1, 1_000, X)).isEmpty();
     ping(1_000);
@@ -201,7 +201,7 @@ class HoldingTest {
   }
 
   @Test
-  void what_is_not_offered_or_not_asked_for_is_given_back() {
+  void unrequested_grants_are_released() {
     ping(1_000);
     assertThat(hear(1_001, 1, 1, 1_000, X, LEASE)).isEmpty();
     assertThat(wishes(holding.ping(nanos(1_050), true)).released())
@@ -219,7 +219,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_hand_over_is_told_once() {
+  void a_handover_request_is_reported_once() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 1, 1, 1_000, X);
@@ -229,10 +229,10 @@ class HoldingTest {
     assertThat(holding.holds("x", 5, nanos(1_003))).isTrue();
   }
 
-  // --- leases that are asked for
+  // --- acquired leases
 
   @Test
-  void a_lease_is_granted_to_who_asked_and_valid_from_the_ping() {
+  void an_acquired_lease_counts_from_the_send_time_of_the_ping() {
     assertThat(holding.acquire("l", "me", nanos(2_444), nanos(1_000))).isNull();
     ping(1_000);
     assertThat(hear(1_100, 1, 1, 1_000, LEASE)).containsExactly(new Granted("l", "me", 6));
@@ -242,7 +242,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_lease_whose_time_is_over_is_lost_for_good() {
+  void an_expired_lease_is_lost_permanently() {
     holding.acquire("l", "me", nanos(2_444), nanos(1_000));
     ping(1_000);
     hear(1_001, 1, 1, 1_000, LEASE);
@@ -255,7 +255,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_refusal_counts_if_it_was_said_after_the_question() {
+  void a_refusal_from_before_the_request_is_ignored() {
     ping(900);
     holding.acquire("l", "me", nanos(2_444), nanos(1_000));
     assertThat(holding.onPong(refusal(1, 900), nanos(1_001))).isEmpty();
@@ -280,7 +280,7 @@ class HoldingTest {
         List.of());
   }
 
-  // --- where names act
+  // --- watched names
 
   @Test
   void a_watcher_is_told_of_each_change_and_of_nothing_else() {
@@ -290,13 +290,13 @@ class HoldingTest {
     assertThat(located(2, new Instance("w", 5, "p"), new Instance("other", 5, "p")))
         .containsExactly(new Located("w", new Instance("w", 5, "p")));
     assertThat(located(3, new Instance("w", 5, "p"))).isEmpty();
-    assertThat(located(4)).isEmpty(); // not known yet, by a new leader
+    assertThat(located(4)).isEmpty(); // A new leader does not know the location yet.
     assertThat(located(5, new Instance("w", 9, "p"))).hasSize(1);
     assertThat(located(6, new Instance("w", 9, ""))).hasSize(1);
   }
 
   @Test
-  void a_watcher_is_never_sent_back_to_an_older_tenure() {
+  void a_watcher_ignores_locations_with_an_older_token() {
     holding.watch("w");
     ping(1_000);
     assertThat(located(1, new Instance("w", 9, "p"))).hasSize(1);
@@ -348,7 +348,7 @@ class HoldingTest {
   }
 
   @Test
-  void wishes_are_told_until_they_are_known() {
+  void pings_repeat_the_requests_until_the_leader_acknowledges_them() {
     holding.offer("x");
     assertThat(holding.ping(nanos(1_000), false).wishes()).isNotNull();
     Pong known =
@@ -372,7 +372,7 @@ class HoldingTest {
   }
 
   @Test
-  void there_are_limits_with_clear_errors() {
+  void invalid_or_excessive_offers_fail_with_clear_errors() {
     holding.offer("x");
     assertThatThrownBy(() -> holding.offer("x")).hasMessageContaining("offered already");
     assertThatThrownBy(() -> holding.offer("a b")).hasMessageContaining("'!' to '~'");

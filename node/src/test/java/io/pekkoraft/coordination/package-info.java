@@ -1,4 +1,4 @@
-/** Exact tests of the coordination, on a virtual clock. */
+/** Deterministic tests of the coordination protocol on a virtual clock. */
 @NullMarked
 package io.pekkoraft.coordination;
 

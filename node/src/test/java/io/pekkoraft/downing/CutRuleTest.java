@@ -24,7 +24,7 @@ class CutRuleTest {
   }
 
   @Test
-  void of_two_nodes_a_voter_stays_and_otherwise_the_older_one() {
+  void the_rule_prefers_to_keep_voters_and_then_older_nodes() {
     assertThat(CutRule.fewest(NODES, Set.of(), List.of(link(0, 1)), VOTERS))
         .containsExactly(NODES.get(0));
     assertThat(CutRule.fewest(NODES, Set.of(), List.of(link(4, 5)), VOTERS))
@@ -82,7 +82,7 @@ class CutRuleTest {
     assertThat(besideWitness(link(1, 3), null)).containsExactly(NODES.get(3));
   }
 
-  /** The choice if n3 is a witness. */
+  /** Returns the nodes to expel when n3 is a witness. */
   private static List<ClusterNode> besideWitness(Link broken, @Nullable NodeId leader) {
     List<Member> members =
         IntStream.of(1, 2, 3)

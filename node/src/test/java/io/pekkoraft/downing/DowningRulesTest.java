@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** When nodes pause, stop and are expelled, with the short times of {@link DowningWorld}. */
+/** Tests when nodes pause, stop and are expelled, with the short timeouts of {@link DowningWorld}. */
 class DowningRulesTest {
   private final DowningWorld world = new DowningWorld();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
@@ -40,7 +40,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_pause_of_one_second_costs_nothing() {
+  void a_pause_of_one_second_stops_no_node() {
     d.silent = true;
     world.elapse(1000);
     d.silent = false;
@@ -49,7 +49,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_lease_ends_with_that_of_the_leader() {
+  void a_node_lease_ends_with_the_leaders_lease() {
     world.hasMajority = false;
     world.elapse(1250);
     assertThat(all).noneMatch(Node::runs);
@@ -139,7 +139,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_cut_that_heals_in_time_costs_no_node() {
+  void a_cut_that_heals_in_time_expels_no_node() {
     for (int i = 0; i < 2; i++) {
       d.cutFrom.add(e.id);
       world.elapse(9500);
@@ -150,7 +150,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_lasting_cut_costs_the_node_that_the_others_cannot_reach() {
+  void a_lasting_cut_expels_the_node_that_the_others_cannot_reach() {
     d.cutFrom.add(b.id);
     world.elapse(1000);
     e.cutFrom.add(b.id);
@@ -217,7 +217,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void of_two_nodes_that_down_each_other_one_stays() {
+  void only_one_node_is_expelled_when_two_down_each_other() {
     d.agent.onDowned(e.id);
     e.agent.onDowned(d.id);
     world.elapse(5000);
@@ -232,7 +232,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void the_log_leaves_the_decision_to_another_downing_provider() {
+  void the_arbiter_leaves_the_decision_to_another_downing_provider() {
     DowningWorld switching = new DowningWorld();
     switching.logDecides = false;
     List<Node> nodes = switching.cluster("a", "b", "c");
@@ -245,7 +245,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void old_expulsions_are_forgotten_unless_a_node_still_has_the_member() {
+  void old_expulsions_are_forgotten_unless_a_report_still_lists_the_node() {
     d.silent = true;
     world.elapse(2000);
     LongStream.range(100, 400).forEach(uid -> a.agent.onRemoved(new ClusterNode("x", uid)));

@@ -16,14 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the real arbiters and agents with the default times, on three voters and a fourth
- * node. Raft is reduced to its promise: one leader at a time, elected as early as its rules allow.
- * A process of 0.3.0 has that release's times, and neither sends nor reads the later fields.
+ * node. Raft is modelled as one leader at a time, elected as early as its rules allow. A process of release 0.3.0 uses that release's timeouts, and neither sends nor reads newer message fields.
  */
 final class DowningRun {
   enum Kind {
     FREEZE,
     CUT,
-    /** The victim is heard, but receives nothing. */
+    /** The victim can send, but receives nothing. */
     DEAF,
     /** The victim and the third voter do not reach each other, but both get leases. */
     LINK,
@@ -39,7 +38,7 @@ final class DowningRun {
    */
   record Fault(Kind kind, int victim, int millis, boolean refuses) {}
 
-  /** The leadership moves to the next voter, so long after the fault has begun. */
+  /** A change of leadership to the next voter, at a time relative to the start of the fault. */
   record Change(int atMillis, boolean byTransfer) {}
 
   private record Delivery(long at, Runnable what) {}
@@ -68,8 +67,8 @@ final class DowningRun {
   private @Nullable String violation;
 
   /**
-   * @param isVictimSlow the clocks of all others are at the opposite limit
-   * @param isDisorderly each message also arrives a second time, just before it is too late
+   * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the reverse
+   * @param isDisorderly true if each message is delivered again one second later, just before it would be too old to matter
    */
   DowningRun(
       Set<Integer> older,
@@ -137,7 +136,7 @@ final class DowningRun {
     }
   }
 
-  /** An older node takes over as soon as an older leader lets it. */
+  /** Checks that no successor starts early. Older nodes are exempt if an older member could lead, since neither knows the margin. */
   private void checkSuccessors() {
     boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());
     for (Node node : nodes) {
@@ -165,7 +164,7 @@ final class DowningRun {
   }
 
   private void checkLosses(Node victim) {
-    // The margin is that of the drift.
+    // These limits allow for clock drift.
     int patience = fault.kind() == Kind.FREEZE ? 40_000 : 22_000;
     if (fault.kind() == Kind.CRASH) {
       require(roster.isExpelled(victim.id), "a restart at the same address has the short wait");
@@ -207,7 +206,7 @@ final class DowningRun {
     return now >= BEGINS && now < BEGINS + fault.millis();
   }
 
-  /** The steps are those of the heartbeat around each event, and longer in between. */
+  /** Advances time in heartbeat intervals around each event, and in longer steps otherwise. */
   private void until(long end) {
     while (now < end && violation == null) {
       boolean isEventful =
@@ -310,7 +309,7 @@ final class DowningRun {
       return mayRun() && stops == 0;
     }
 
-    /** With the times of 0.3.0, the stop has only begun. */
+    /** With the timeouts of 0.3.0, it is enough that the node has begun to stop. */
     boolean hasStopped() {
       return !hasWork && (!older.isEmpty() || !isStopping());
     }
@@ -336,7 +335,7 @@ final class DowningRun {
       }
     }
 
-    /** A verdict waits for a frozen node, and is the first thing that it sees. */
+    /** Delivers a verdict. A frozen node receives it as soon as the freeze ends. */
     void receive(Verdict verdict) {
       if (is(Kind.FREEZE)) {
         onTheWay.add(new Delivery(BEGINS + fault.millis(), () -> receive(verdict)));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tries every combination of one fault, its victim, up to two changes of the leader, both limits of
- * the clock drift, and orderly or disorderly delivery. {@link DowningRun} has the invariants.
+ * the clock drift, and delivery with or without late duplicates. {@link DowningRun} has the invariants.
  */
 @Tag("sweep")
 class DowningSearchTest {
@@ -23,10 +23,10 @@ class DowningSearchTest {
 
   private static final List<Boolean> BOTH = List.of(false, true);
 
-  /** Just before the gate closes, a node gives up or is expelled, and after each of these. */
+  /** Fault durations just below and above the times at which a node pauses, stops and is expelled. */
   private static final int[] MILLIS = {1000, 1900, 22_000, 30_000, 40_000, 60_000};
 
-  /** A change comes with the fault, or just before the end of the short wait or of the pause. */
+  /** Returns schedules of leader changes: at the start of the fault, or just before the short wait or the pause ends. */
   private static List<List<Change>> changes() {
     List<List<Change>> all = new ArrayList<>(List.of(List.of()));
     for (boolean first : BOTH) {
@@ -105,7 +105,7 @@ class DowningSearchTest {
   }
 
   @Test
-  void each_process_is_old_or_new() {
+  void every_mix_of_old_and_new_releases() {
     for (int bits = 1; bits < 16; bits++) {
       int chosen = bits;
       Set<Integer> older =

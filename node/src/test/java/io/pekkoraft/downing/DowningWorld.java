@@ -122,7 +122,7 @@ final class DowningWorld implements ArbiterPort {
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
 
-  /** Of the leader's heartbeats and of the renewals. Only the answers are delayed. */
+  /** The round-trip time of heartbeats and lease renewals. Only the replies are delayed. */
   long roundTripMillis;
 
   boolean logDecides = true;
@@ -290,7 +290,7 @@ final class DowningWorld implements ArbiterPort {
         List.of());
   }
 
-  /** Each has the form "a SILENT". */
+  /** Returns the expulsions as address and cause, such as "a SILENT". */
   List<String> expulsions() {
     return new Roster(table.view())
         .expulsions().stream().map(one -> one.node().address() + " " + one.cause()).toList();

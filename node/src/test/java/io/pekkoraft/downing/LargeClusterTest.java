@@ -37,7 +37,7 @@ class LargeClusterTest {
   }
 
   @Test
-  void a_cut_between_nodes_that_all_reach_the_leader_costs_the_smaller_side() {
+  void a_cut_between_nodes_that_all_reach_the_leader_expels_the_smaller_side() {
     List<Node> smaller = all.subList(3, 23);
     all.subList(23, 50).forEach(node -> smaller.forEach(other -> node.cutFrom.add(other.id)));
     world.elapse(12_000);

@@ -68,7 +68,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void after_a_long_cut_from_all_nodes_only_one_that_does_not_return_is_expelled() {
+  void after_the_leader_was_isolated_only_a_node_that_stays_silent_is_expelled() {
     all.forEach(node -> node.silent = true);
     world.elapse(30_000);
     world.elect();
@@ -104,7 +104,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void the_time_for_a_first_lease_begins_with_the_admission() {
+  void the_timeout_for_a_first_lease_starts_at_admission() {
     Node joining = world.cluster("x").get(0);
     joining.losesVerdicts = true;
     world.elapse(8000);
@@ -116,7 +116,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_leader_whose_answers_miss_most_nodes_expels_none() {
+  void no_node_is_expelled_if_most_nodes_receive_no_verdicts() {
     all.subList(2, 5).forEach(node -> node.losesVerdicts = true);
     world.elapse(60_000);
     for (Node node : all) {
@@ -134,7 +134,7 @@ class LateRenewalsTest {
   }
 
   private void delayVerdictsForTenMinutes(long delayMillis) {
-    d.silent = true; // This method carries its messages in place of the world.
+    d.silent = true; // This method delivers the node's messages itself.
     Deque<Verdict> onTheWay = new ArrayDeque<>();
     for (int passed = 0; passed < 600_000; passed += 50) {
       Report report = d.agent.report(world.now);

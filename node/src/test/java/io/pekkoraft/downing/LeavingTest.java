@@ -7,7 +7,7 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When the work of a node that shuts down may move, with the default settings. */
+/** Tests when other nodes may take over from a node that shuts down, with the default settings. */
 class LeavingTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d");
@@ -41,7 +41,7 @@ class LeavingTest {
   }
 
   @Test
-  void a_singleton_that_was_stopped_by_force_gets_the_margin_for_its_futures() {
+  void the_successor_of_a_forcibly_stopped_singleton_waits_for_the_removal_margin() {
     d.hasSingletons = true;
     leave();
     d.hasSingletons = false;
@@ -70,7 +70,7 @@ class LeavingTest {
   }
 
   @Test
-  void a_node_keeps_the_margin_itself_if_the_leader_does_not_know_of_it() {
+  void a_node_waits_for_the_margin_itself_if_the_leader_ignores_it() {
     all.forEach(node -> node.isOlder = true);
     d.hasSingletons = true;
     leave();
@@ -94,7 +94,7 @@ class LeavingTest {
   }
 
   @Test
-  void shards_do_not_wait_for_a_busy_singleton_whose_node_the_next_leader_never_hears() {
+  void shards_do_not_wait_for_a_busy_singleton_after_a_leader_change() {
     d.hasSingletons = true;
     leave();
     world.elapse(500);
@@ -122,7 +122,7 @@ class LeavingTest {
   }
 
   @Test
-  void a_node_that_loses_a_cut_has_not_stopped_until_its_last_handler_returns() {
+  void an_expulsion_for_a_cut_waits_for_the_nodes_last_handler() {
     d.hasEntities = true;
     d.cutFrom.add(a.id);
     a.cutFrom.add(d.id);

@@ -66,7 +66,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_group_that_the_leader_has_no_member_of_is_protected_too() {
+  void a_group_without_a_member_in_the_leaders_process_is_protected_too() {
     d.groups = DowningWorld.group("d", "e", "gone");
     d.cutFrom.add(e.id);
     world.elapse(60_000);
@@ -74,7 +74,7 @@ class NeededNodesTest {
     assertThat(world.arbiter.isStuckAtCut()).isTrue();
   }
 
-  /** What a member knows of a group with two full members and a witness. */
+  /** Returns one member's view of a group with two full members and a witness. */
   private static Majorities.Group witnessed(
       String one, String other, String witness, @Nullable String leader) {
     Configuration members =
@@ -93,7 +93,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_member_that_is_cut_from_its_leader_does_not_discount_the_witness() {
+  void the_witness_counts_although_a_remote_member_knows_no_leader() {
     e.groups = List.of(witnessed("d", "e", "a", "e"));
     d.groups = List.of(witnessed("d", "e", "a", null));
     cutForAMinute(d, e);
@@ -101,7 +101,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void neither_does_the_member_in_the_arbiters_own_process() {
+  void the_witness_counts_although_the_arbiters_local_member_knows_no_leader() {
     e.groups = List.of(witnessed("a", "e", "d", "e"));
     a.groups = List.of(witnessed("a", "e", "d", null));
     world.arbitersGroups = List.of(world.arbitersGroups.get(0), a.groups.get(0));
@@ -118,7 +118,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_group_with_a_leader_does_not_hide_one_with_the_same_members_and_none() {
+  void a_leaderless_group_is_protected_even_if_a_group_with_the_same_members_has_a_leader() {
     d.groups = List.of(witnessed("d", "e", "a", null));
     e.groups = List.of(witnessed("d", "e", "a", "e"), witnessed("d", "e", "a", null));
     cutForAMinute(d, e);
@@ -126,7 +126,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void only_running_nodes_wait_until_the_groups_are_known() {
+  void only_dead_nodes_are_expelled_while_the_groups_are_unknown() {
     world.knowsGroups = false;
     a.agent.onDowned(d.id);
     e.silent = true;

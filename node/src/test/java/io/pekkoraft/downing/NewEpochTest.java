@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The coordination group is restored, recovered or formed again while nodes keep running. */
 class NewEpochTest {
-  /** From an epoch to its successor. */
+  /** The difference between an epoch and its successor. */
   private static final long RECOVERY = 1L << 32;
 
   private final DowningWorld world = new DowningWorld();
@@ -202,7 +202,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_replaced_group_does_not_end_a_node_however_long_the_present_one_is_away() {
+  void a_verdict_of_an_earlier_epoch_does_not_end_a_node_even_during_a_long_outage() {
     world.hasMajority = false;
     world.elapse(10_000);
 

@@ -7,7 +7,7 @@ import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two ordinary events at once, with the default settings. */
+/** Tests combinations of two common events, such as a freeze during an outage, with the default settings. */
 class OrdinaryTroubleTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
@@ -19,7 +19,7 @@ class OrdinaryTroubleTest {
 
   /** When its Cluster extension shuts down, Pekko announces that all members are removed. */
   @Test
-  void a_node_that_shuts_down_while_its_work_stops_has_no_other_node_expelled() {
+  void a_node_that_shuts_down_slowly_causes_no_other_expulsion() {
     a.isStopping = true;
     a.agent.resign(Expulsion.Cause.LEFT);
     all.forEach(node -> a.agent.onRemoved(node.id));
@@ -44,7 +44,7 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void two_breakpoints_in_a_row_are_no_cut() {
+  void two_freezes_in_a_row_are_not_mistaken_for_a_cut() {
     for (int millis : List.of(6000, 21_000)) {
       e.isFrozen = true;
       world.elapse(millis);

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** When nodes pause, stop, end and are expelled, with the default settings. */
+/** Tests when nodes pause, stop, terminate and are expelled, with the default settings. */
 class PatienceTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
@@ -46,7 +46,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_lost_majority_of_twenty_seconds_costs_nothing() {
+  void losing_the_majority_for_twenty_seconds_stops_no_node() {
     world.hasMajority = false;
     world.elapse(20_000);
     world.elect();
@@ -55,7 +55,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_breakpoint_in_the_only_node_costs_nothing() {
+  void a_long_freeze_of_the_only_node_does_not_stop_its_work() {
     DowningWorld laptop = DowningWorld.withDefaults();
     Node only = laptop.cluster("a").get(0);
     only.isFrozen = true;
@@ -133,7 +133,7 @@ class PatienceTest {
   }
 
   @Test
-  void of_two_equal_sides_without_leases_that_of_the_lowest_address_stays() {
+  void in_an_even_split_without_leases_the_side_with_the_lowest_address_survives() {
     DowningWorld even = DowningWorld.withDefaults();
     List<Node> nodes = even.cluster("w", "x", "y", "z");
     cutOff(nodes.subList(0, 2), nodes);
@@ -145,7 +145,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_barred_node_stops_at_once_and_is_expelled_when_it_has() {
+  void a_barred_node_begins_to_stop_at_once_and_is_expelled_when_it_has_stopped() {
     d.cutFrom.add(e.id);
     e.isStopping = true;
     world.elapse(20_200);
@@ -197,7 +197,7 @@ class PatienceTest {
   }
 
   @Test
-  void gaps_in_the_reports_do_not_restart_the_time_of_a_cut() {
+  void gaps_in_the_reports_do_not_reset_the_timer_of_a_cut() {
     d.cutFrom.add(e.id);
     for (int i = 0; i < 7; i++) {
       world.elapse(3000);
@@ -211,7 +211,7 @@ class PatienceTest {
   }
 
   @Test
-  void nodes_keep_the_earlier_times_while_a_member_of_0_3_0_could_lead() {
+  void nodes_use_the_old_timeouts_while_a_member_of_0_3_0_could_lead() {
     e.isOlder = true;
     assertThat(isPatient()).as("that node has no member").isTrue();
     a.isOlder = true;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the nodes and the leader remember across elections and pauses, with the defaults. */
+/** Tests which failure timers survive elections and pauses of the leader, with the default settings. */
 @Tag("slow")
 class RememberedSilenceTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -31,7 +31,7 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_node_cut_from_the_voters_is_expelled_beside_a_steady_leader() {
+  void a_node_cut_from_the_voters_is_expelled_under_a_stable_leader() {
     cutLastFromVoters();
     world.elapse(46_000);
     assertThat(world.expulsions()).containsExactly("g SILENT");
@@ -70,11 +70,11 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_cut_that_healed_under_another_leader_does_not_count_for_the_next() {
+  void a_cut_that_healed_under_another_leader_does_not_add_to_the_age_of_a_new_cut() {
     List<Node> all = world.cluster("a", "b", "c", "d", "e");
     cut(all.get(3), all.get(4));
     world.elapse(12_000);
-    world.hasMajority = false; // This arbiter sees the same while another member leads.
+    world.hasMajority = false; // Simulates a period in which another member leads.
     world.elapse(500); // Its lease ends.
     all.forEach(node -> node.cutFrom.clear());
     world.elapse(9000);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The resolver does not notice a pause of 0.6 s, and moves a dead machine's work after 45 s. */
+/** Tests that elections and short leader pauses do not prevent an expulsion. The Split Brain Resolver also ignores such pauses, and fails over after 45 s. */
 @Tag("slow")
 class RestlessLeaderTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -25,7 +25,7 @@ class RestlessLeaderTest {
   }
 
   @Test
-  void a_dead_machine_is_expelled_beside_a_steady_leader() {
+  void a_dead_machine_is_expelled_under_a_stable_leader() {
     machineFails();
     world.elapse(46_000);
     assertThat(world.expulsions()).containsExactly("e SILENT");

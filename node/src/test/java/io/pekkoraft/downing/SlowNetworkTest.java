@@ -34,7 +34,7 @@ class SlowNetworkTest {
 
   @ParameterizedTest
   @ValueSource(ints = {650, 2000, 4000})
-  void on_a_slower_network_they_pause_but_never_stop(int roundTripMillis) {
+  void nodes_pause_but_never_stop_with_longer_round_trips(int roundTripMillis) {
     slowDown(roundTripMillis);
     world.elapse(120_000);
     assertThat(all).extracting(node -> node.agent.state()).containsOnly(State.PAUSED);
@@ -44,7 +44,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_short_stop_after_bears_the_same_round_trips() {
+  void a_low_stop_after_setting_tolerates_round_trips_of_half_a_second() {
     DowningWorld quick = new DowningWorld(5000);
     List<Node> nodes = quick.cluster("a", "b", "c");
     quick.roundTripMillis = 500;
@@ -53,7 +53,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_crashed_node_is_expelled_meanwhile() {
+  void a_crashed_node_is_expelled_on_a_slow_network() {
     slowDown(500);
     d.isFrozen = true;
     d.sign = Sign.REFUSES;
@@ -62,7 +62,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_lease_ends_with_that_of_the_leader_even_if_that_is_in_the_past() {
+  void a_node_lease_does_not_outlast_an_already_expired_leader_lease() {
     slowDown(500);
     world.hasMajority = false;
     world.elapse(750); // The last acknowledged message is 1,250 ms old.
@@ -70,7 +70,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_node_that_is_cut_off_meanwhile_stops_before_it_is_expelled() {
+  void a_node_that_is_cut_off_on_a_slow_network_stops_before_it_is_expelled() {
     slowDown(2000);
     world.elapse(60_000);
     d.silent = true;

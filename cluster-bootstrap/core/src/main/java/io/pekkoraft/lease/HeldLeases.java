@@ -9,13 +9,11 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Checks all held leases of an actor system, and reports those that have lapsed. No message can do
- * that: a holder that is cut off learns only from its own clock that its time is over.
+ * Polls the held leases of an actor system, and reports those that have expired. Polling is needed because a holder that is cut off can detect the expiry only by its own clock.
  */
 final class HeldLeases implements Extension {
   /**
-   * Well below the grace that a successor is kept waiting after the end of a lease, so that the
-   * holder usually knows before anybody else has it.
+   * Well below the grace period between an expiry and the next grant, so that the holder usually learns of the loss first.
    */
   private static final Duration INTERVAL = Duration.ofMillis(25);
 

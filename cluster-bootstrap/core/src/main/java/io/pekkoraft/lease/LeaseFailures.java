@@ -18,9 +18,9 @@ final class LeaseFailures {
   }
 
   /**
-   * Nobody can say what has become of the request.
+   * Returns the exception for a request whose outcome is unknown.
    *
-   * @param failure what came instead of an answer; null if only time was over
+   * @param failure the cause, or null after a timeout
    */
   LeaseException unknown(String what, @Nullable Throwable failure) {
     if (failure == null) {

@@ -15,14 +15,14 @@ final class LeaseNames {
   private static final String PREFIX = "lease/";
   private static final char ESCAPE = '%';
 
-  /** Stands before a digest, and nowhere else: it is escaped in what users say. */
+  /** Marks the start of a digest. This character is escaped in lease names. */
   private static final char DIGEST = '~';
 
   private static final int DIGEST_CHARACTERS = 64;
 
   private LeaseNames() {}
 
-  /** Two leases with different names never have the same one in the group. */
+  /** Returns the name in the coordination group. Distinct lease names give distinct results. */
   static String inGroup(String leaseName) {
     StringBuilder name = new StringBuilder(PREFIX);
     for (byte one : leaseName.getBytes(StandardCharsets.UTF_8)) {

@@ -11,17 +11,16 @@ final class LeaseTimes {
   private static final String OPERATION_TIMEOUT = "lease-operation-timeout";
 
   /**
-   * A dead leader is missed within two election timeouts at most; the third is for the votes and
-   * for being heard again. A lease that lasts longer survives it.
+   * The minimum time to live, in election timeouts, with which a lease survives a leader failure: up to two to detect the failure, and one for the election and the renewal.
    */
   private static final int ELECTION_TIMEOUTS = 3;
 
   private LeaseTimes() {}
 
   /**
-   * @param lease the configuration where the lease's class is named
+   * @param lease the configuration section that contains {@code lease-class}
    * @param raft the configuration below {@code pekko-raft}
-   * @throws ConfigException naming the key that is wrong, where it stands, and what it may be
+   * @throws ConfigException if a duration is out of range
    */
   static void check(Config lease, Config raft) {
     Duration electionTimeout = raft.getDuration("election-timeout");

@@ -64,12 +64,12 @@ public final class RaftLease extends Lease {
   private final Duration timeToLive;
   private final long timeoutNanos;
 
-  /** There before anything is held. */
+  /** The session, which is set before the first acquisition starts. */
   private volatile @Nullable Session started;
 
   private final CompletableFuture<Session> starting;
 
-  /** What may be acted on, for {@link #checkLease}; 0 for nothing. */
+  /** The token of the current grant, or 0 if the lease is not held. */
   private volatile long token;
 
   // Guarded by this.
@@ -106,7 +106,7 @@ public final class RaftLease extends Lease {
     lastOperation = starting.thenAccept(session -> started = session);
   }
 
-  /** Only for operations, which begin when the session is there, and fail if it cannot be. */
+  /** Returns the session, or throws if it failed to start. Operations run only after the start has finished. */
   private Session session() {
     return Objects.requireNonNull(starting.getNow(null), "no operation begins before");
   }
@@ -213,7 +213,7 @@ public final class RaftLease extends Lease {
     return request(acquisition);
   }
 
-  /** The owner asks again for what it holds. */
+  /** Takes over the current grant if the lease is already held, and returns whether it was. */
   private synchronized boolean holdAgain(Acquisition acquisition) {
     Acquisition present = held;
     if (present == null || !checkLease()) {
@@ -282,7 +282,7 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Our own name, of another session: an earlier run of this process, whose lease nobody renews.
+   * Handles a refusal. If the holder has the same owner name, it is an earlier run of this process whose lease will expire, so the request is retried.
    */
   private CompletionStage<?> refused(Acquisition acquisition, String owner) {
     long pause = Math.min(TimeUnit.MILLISECONDS.toNanos(200), timeoutNanos / 10);
@@ -293,7 +293,7 @@ public final class RaftLease extends Lease {
     return heldBy(acquisition, owner);
   }
 
-  /** A pause can take longer than it should: what is known by then is still the answer. */
+  /** Retries the request, or reports the previous refusal if the deadline passed during the pause. */
   private CompletionStage<?> requestAgain(Acquisition acquisition, String owner) {
     long remaining = remaining(acquisition);
     return remaining > 0 ? request(acquisition, remaining) : heldBy(acquisition, owner);
@@ -307,7 +307,7 @@ public final class RaftLease extends Lease {
 
   // --- the end of a lease
 
-  /** Reports the lease lost if its time is over. Called all the time while it is held. */
+  /** Reports the lease as lost if it has expired. Called periodically while the lease is held. */
   void checkLapse() {
     Acquisition present;
     synchronized (this) {
@@ -318,7 +318,7 @@ public final class RaftLease extends Lease {
     }
     String reason = session().reason();
     lose(present, "its time is over" + (reason.isEmpty() ? "" : ", " + reason));
-    // The leader may be heard again, know nothing of this, and let us have it.
+    // The leader does not know of this loss, and might otherwise keep renewing the lease.
     giveBack(present.number);
   }
 
@@ -328,26 +328,26 @@ public final class RaftLease extends Lease {
       Acquisition present = held;
       if (present != null && present.token == acquisition.token) {
         lost = present;
-        putDown();
+        clearGrant();
       }
       if (lost.cause == null) {
         lost.cause = cause;
       }
     }
-    lost.answer.afterwards(lost::tell);
+    lost.answer.afterwards(lost::notifyOfLoss);
   }
 
-  /** What is held, or was asked for up to now, is not wanted any more, and so cannot be lost. */
+  /** Abandons the current grant and all pending acquisitions, so that none reports a loss. */
   private synchronized void resign() {
     resignedCalls = acquireCalls;
     Acquisition present = held;
     if (present != null) {
       present.over = true;
-      putDown();
+      clearGrant();
     }
   }
 
-  private synchronized void putDown() {
+  private synchronized void clearGrant() {
     held = null;
     token = 0;
     heldLeases.remove(this);
@@ -375,13 +375,12 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Gives back what nobody here believes to hold, so that it does not live on with this process:
-   * again and again, until that is certain or the lease is wanted again.
+   * Releases a grant that the session may still hold, and would otherwise renew forever. Retries until the release is confirmed or the lease is acquired again.
    *
-   * @param calls how many acquisitions there had been; one more, and it is wanted
+   * @param calls the number of acquire calls so far; a further call cancels the retries
    */
   private void giveBack(long calls) {
-    // Short, as an acquisition would have to wait for it.
+    // The timeout is short, because a new acquisition queues behind this release.
     Duration timeout = Duration.ofNanos(Math.min(timeoutNanos / 4, 1_000_000_000));
     inOrder(new CompletableFuture<>(), () -> giveBack(calls, timeout));
   }
@@ -412,13 +411,13 @@ public final class RaftLease extends Lease {
     return acquireCalls != calls;
   }
 
-  /** At once if the actor system ends. */
+  /** Completes after the pause, or immediately if the actor system is terminating. */
   private CompletableFuture<Done> after(Duration pause) {
     return Deadlines.complete(
         Adapter.toTyped(system), new CompletableFuture<>(), pause, Done::done);
   }
 
-  /** One call of acquire, and the lease that it brought. */
+  /** One call of acquire, and the resulting grant. */
   private final class Acquisition {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private final GrantAnswer<Boolean> answer =
@@ -447,9 +446,9 @@ public final class RaftLease extends Lease {
       result.complete(true);
     }
 
-    /** Tells of the loss, if there is one and the caller knows that there was a lease. */
-    private void tell(boolean wasGranted) {
-      String lost = wasGranted ? toTell() : null;
+    /** Notifies the listener of a loss, at most once and only if the caller was granted the lease. */
+    private void notifyOfLoss(boolean wasGranted) {
+      String lost = wasGranted ? takeLossCause() : null;
       if (lost == null) {
         return;
       }
@@ -463,7 +462,7 @@ public final class RaftLease extends Lease {
           e -> LOG.error("the callback for the loss of lease {} threw", name, e));
     }
 
-    private @Nullable String toTell() {
+    private @Nullable String takeLossCause() {
       synchronized (RaftLease.this) {
         if (over || cause == null) {
           return null;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pekko's own Cluster Sharding with {@code use-lease}, a lease for each shard, unchanged. */
+/** Tests unmodified Cluster Sharding with {@code use-lease}, which takes one lease per shard. */
 @Tag("slow")
 class ClusterShardingIT {
   private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "thing");
@@ -25,13 +25,13 @@ class ClusterShardingIT {
 
   private final AtomicInteger questions = new AtomicInteger();
 
-  /** Where the entity was when it was asked a question. */
+  /** The index of the system that handled each request, by request number. */
   private final Map<Integer, Integer> answers = new ConcurrentHashMap<>();
 
   @TempDir Path temp;
 
   @Test
-  void a_shard_answers_where_its_lease_is_and_moves_with_it_when_its_system_has_ended()
+  void a_shard_runs_on_the_lease_holder_and_moves_when_that_system_terminates()
       throws Exception {
     try (StockSystems systems =
         StockSystems.start(
@@ -61,9 +61,9 @@ class ClusterShardingIT {
     }
   }
 
-  /** Asks until there is an answer. Questions may be lost on the way, as Sharding's may. */
+  /** Returns the index of the entity's system. Retries, because Sharding can lose messages. */
   private int whereIs(StockSystems systems, int asking) {
-    // What was asked before may be answered only now, and from where it was.
+    // Ignore late answers to earlier requests, which may show the previous location.
     int before = questions.get();
     AtomicInteger answered = new AtomicInteger(-1);
     StockSystems.until(

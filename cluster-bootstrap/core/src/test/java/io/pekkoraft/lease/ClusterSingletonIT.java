@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pekko's own Cluster Singleton with {@code use-lease}, unchanged. */
+/** Tests unmodified Cluster Singleton with {@code use-lease}. */
 @Tag("slow")
 class ClusterSingletonIT {
   private static final String SINGLETON = "the-one";
   private static final String LEASE = "stock-singleton-pekko://stock/system/singletonManager";
 
   private final Map<Integer, Boolean> running = new ConcurrentHashMap<>();
-  private final List<String> story = new CopyOnWriteArrayList<>();
+  private final List<String> events = new CopyOnWriteArrayList<>();
 
   @TempDir Path temp;
 
@@ -42,13 +42,13 @@ class ClusterSingletonIT {
       for (int i = 0; i < 3; i++) {
         init(systems.get(i), i);
       }
-      StockSystems.until("the oldest runs it", () -> running.containsKey(0), () -> story);
+      StockSystems.until("the oldest runs it", () -> running.containsKey(0), () -> events);
       assertThat(holds(systems, 0)).isTrue();
       assertThat(holds(systems, 1) || holds(systems, 2)).isFalse();
 
       systems.end(0);
       running.remove(0);
-      StockSystems.until("the next oldest runs it", () -> running.containsKey(1), () -> story);
+      StockSystems.until("the next oldest runs it", () -> running.containsKey(1), () -> events);
       assertThat(holds(systems, 1)).isTrue();
       assertThat(holds(systems, 2)).isFalse();
       assertThat(running).hasSize(1);
@@ -56,7 +56,7 @@ class ClusterSingletonIT {
   }
 
   @Test
-  void it_does_not_run_while_somebody_else_has_the_lease() throws Exception {
+  void the_singleton_does_not_run_while_another_owner_holds_the_lease() throws Exception {
     try (StockSystems systems =
         StockSystems.start(
             3,
@@ -73,7 +73,7 @@ class ClusterSingletonIT {
       assertThat(acquired(oldest)).isFalse();
       assertThat(running).isEmpty();
       StockSystems.until("it is given back", () -> StockSystems.released(foreign));
-      StockSystems.until("the oldest runs it", () -> running.containsKey(0), () -> story);
+      StockSystems.until("the oldest runs it", () -> running.containsKey(0), () -> events);
     }
   }
 
@@ -92,13 +92,13 @@ class ClusterSingletonIT {
   private Behavior<String> instance(int i) {
     return Behaviors.setup(
         context -> {
-          story.add("started on " + i);
+          events.add("started on " + i);
           running.put(i, true);
           return Behaviors.receive(String.class)
               .onSignal(
                   PostStop.class,
                   stopped -> {
-                    story.add("stopped on " + i);
+                    events.add("stopped on " + i);
                     running.remove(i);
                     return Behaviors.same();
                   })

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pekko's own Split Brain Resolver with {@code lease-majority}, unchanged, in a real partition. */
+/** Tests the unmodified Split Brain Resolver with {@code lease-majority} in a network partition. */
 @Tag("slow")
 class LeaseMajorityIT {
   private static final String LEASE_MAJORITY =

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class LeaseNamesTest {
   @Test
-  void a_name_as_pekko_makes_them_stays_readable() {
+  void a_typical_pekko_lease_name_stays_readable() {
     assertThat(LeaseNames.inGroup("shop-singleton-pekko://shop/system/singletonManagercart"))
         .isEqualTo("lease/shop-singleton-pekko://shop/system/singletonManagercart");
   }
 
   @Test
-  void any_name_has_one_that_the_group_takes_and_no_two_have_the_same() {
+  void distinct_lease_names_map_to_distinct_valid_names() {
     String longest = "x".repeat(CoordinationLimits.MAX_NAME_CHARACTERS - "lease/".length());
     List<String> names =
         List.of(

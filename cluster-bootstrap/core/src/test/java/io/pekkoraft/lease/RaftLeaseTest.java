@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the lease makes of a session's answers, whatever their order. */
+/** Tests how the lease handles a session's replies in various orders. */
 @Tag("slow")
 class RaftLeaseTest {
   private static final String KEYS =
@@ -38,7 +38,7 @@ class RaftLeaseTest {
 
   private final ScriptedSession session = new ScriptedSession();
   private final RaftLease lease = lease(KEYS);
-  private final BlockingQueue<Throwable> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Throwable> losses = new LinkedBlockingQueue<>();
 
   @BeforeAll
   static void start() {
@@ -66,7 +66,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void the_owner_that_holds_it_is_answered_without_asking_anybody() throws Exception {
+  void acquiring_a_held_lease_again_sends_no_request() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     session.grant(7);
     assertThat(result(acquired)).isTrue();
@@ -76,7 +76,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void somebody_elses_lease_is_a_certain_no() throws Exception {
+  void acquire_returns_false_if_another_owner_holds_the_lease() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().complete(new Acquired.HeldBy("another"));
     assertThat(result(acquired)).isFalse();
@@ -84,7 +84,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_earlier_run_of_the_owner_is_waited_for() throws Exception {
+  void acquire_retries_while_an_earlier_run_of_the_owner_holds_the_lease() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().complete(new Acquired.HeldBy("owner"));
     next(session.acquiring).answer().complete(new Acquired.HeldBy("owner"));
@@ -93,7 +93,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_earlier_run_is_waited_for_no_longer_than_an_operation_may_take() throws Exception {
+  void acquire_stops_retrying_at_the_operation_timeout() throws Exception {
     RaftLease hasty =
         lease("heartbeat-timeout = 10s, heartbeat-interval = 1s, lease-operation-timeout = 1s");
     CompletableFuture<Boolean> acquired = hasty.acquire().toCompletableFuture();
@@ -107,7 +107,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void unknown_is_a_failure_and_given_back_until_that_is_certain() throws Exception {
+  void an_unknown_outcome_fails_the_acquisition_and_releases_the_lease_with_retries() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().complete(new Acquired.Unknown("no leader is heard"));
     assertThatThrownBy(() -> result(acquired))
@@ -121,32 +121,32 @@ class RaftLeaseTest {
   }
 
   @Test
-  void what_is_wanted_again_is_not_given_back() throws Exception {
+  void a_new_acquisition_cancels_the_automatic_release() throws Exception {
     CompletableFuture<Boolean> first = acquire();
     CompletableFuture<Boolean> second = acquire();
     next(session.acquiring).answer().complete(new Acquired.Unknown("no leader is heard"));
     assertThatThrownBy(() -> result(first)).hasCauseInstanceOf(LeaseException.class);
     session.grant(9);
     assertThat(result(second)).isTrue();
-    assertThat(result(acquire())).isTrue(); // after anything that was to be done before
+    assertThat(result(acquire())).isTrue(); // Waits for all queued operations.
     assertThat(session.releasing).isEmpty();
   }
 
   @Test
-  void a_session_that_fails_is_unknown_too() throws Exception {
+  void a_session_failure_fails_the_acquisition() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().completeExceptionally(new IllegalStateException("ended"));
     assertThatThrownBy(() -> result(acquired)).hasCauseInstanceOf(LeaseException.class);
   }
 
   @Test
-  void a_loss_is_told_once_with_its_cause() throws Exception {
+  void a_loss_is_reported_once_with_its_cause() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     Acquiring asked = session.grant(7);
     assertThat(result(acquired)).isTrue();
     asked.lost().accept("taken away");
     asked.lost().accept("taken away");
-    assertThat(told.poll(30, TimeUnit.SECONDS))
+    assertThat(losses.poll(30, TimeUnit.SECONDS))
         .isInstanceOf(LeaseException.class)
         .hasMessageContaining("taken away");
     assertThat(lease.checkLease()).isFalse();
@@ -155,11 +155,11 @@ class RaftLeaseTest {
     assertThat(result(again)).isTrue();
     asked.lost().accept("the old one, late");
     assertThat(lease.checkLease()).isTrue();
-    assertThat(told).isEmpty();
+    assertThat(losses).isEmpty();
   }
 
   @Test
-  void a_loss_is_told_while_the_callback_of_the_grant_is_still_at_work() throws Exception {
+  void a_loss_is_reported_even_if_the_grant_callback_blocks() throws Exception {
     CompletableFuture<Boolean> working = new CompletableFuture<>();
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
     var unused = acquire().thenApply(granted -> working.complete(granted) && finished.join());
@@ -167,28 +167,28 @@ class RaftLeaseTest {
       Acquiring asked = session.grant(7);
       assertThat(result(working)).isTrue();
       asked.lost().accept("taken away");
-      assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("taken away");
+      assertThat(losses.poll(30, TimeUnit.SECONDS)).hasMessageContaining("taken away");
     } finally {
       finished.complete(true);
     }
   }
 
   @Test
-  void a_loss_that_is_known_before_the_grant_is_told_after_it() throws Exception {
+  void a_loss_that_overtakes_the_grant_is_reported_after_the_grant() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     Acquiring asked = next(session.acquiring);
     asked.lost().accept("at once");
     assertThat(acquired).isNotDone();
-    assertThat(told).isEmpty();
+    assertThat(losses).isEmpty();
     session.valid.add(7L);
     asked.answer().complete(new Acquired.Granted(7));
     assertThat(result(acquired)).isTrue();
-    assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("at once");
+    assertThat(losses.poll(30, TimeUnit.SECONDS)).hasMessageContaining("at once");
     assertThat(lease.checkLease()).isFalse();
   }
 
   @Test
-  void an_early_loss_is_told_after_the_callbacks_of_the_grant_have_run() throws Exception {
+  void an_early_loss_is_reported_after_the_grant_callbacks_have_run() throws Exception {
     RaftLease lasting =
         lease("heartbeat-timeout = 10m, heartbeat-interval = 1s, lease-operation-timeout = 60s");
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
@@ -205,20 +205,20 @@ class RaftLeaseTest {
   }
 
   @Test
-  void a_lapse_is_a_loss_though_nobody_says_so_and_is_given_back() throws Exception {
+  void an_expired_lease_is_reported_as_lost_and_released() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     session.grant(7);
     assertThat(result(acquired)).isTrue();
     session.valid.clear();
-    assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("no leader is heard");
+    assertThat(losses.poll(30, TimeUnit.SECONDS)).hasMessageContaining("no leader is heard");
     session.valid.add(7L);
     assertThat(lease.checkLease()).isFalse();
     next(session.releasing).answer().complete(true);
-    assertThat(told).isEmpty();
+    assertThat(losses).isEmpty();
   }
 
   @Test
-  void what_is_given_back_is_not_lost() throws Exception {
+  void a_released_lease_is_not_reported_as_lost() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     Acquiring asked = session.grant(7);
     assertThat(result(acquired)).isTrue();
@@ -227,11 +227,11 @@ class RaftLeaseTest {
     asked.lost().accept("released");
     next(session.releasing).answer().complete(true);
     assertThat(result(released)).isTrue();
-    assertThat(told).isEmpty();
+    assertThat(losses).isEmpty();
   }
 
   @Test
-  void a_release_while_it_is_being_acquired_comes_after_it() throws Exception {
+  void a_release_waits_for_a_pending_acquisition() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     CompletableFuture<Boolean> released = lease.release().toCompletableFuture();
     Acquiring asked = session.grant(7);
@@ -240,11 +240,11 @@ class RaftLeaseTest {
     next(session.releasing).answer().complete(true);
     assertThat(result(released)).isTrue();
     asked.lost().accept("released");
-    assertThat(told).isEmpty();
+    assertThat(losses).isEmpty();
   }
 
   @Test
-  void a_release_that_is_not_certain_fails_and_goes_on() throws Exception {
+  void an_unconfirmed_release_fails_and_is_retried() throws Exception {
     CompletableFuture<Boolean> released = lease.release().toCompletableFuture();
     next(session.releasing).answer().complete(false);
     assertThatThrownBy(() -> result(released)).hasCauseInstanceOf(LeaseTimeoutException.class);
@@ -252,26 +252,26 @@ class RaftLeaseTest {
   }
 
   @Test
-  void a_listener_that_throws_harms_nobody() throws Exception {
+  void the_lease_stays_usable_after_a_listener_throws() throws Exception {
     CompletableFuture<Boolean> acquired =
         lease
             .acquire(
                 cause -> {
-                  told.add(cause.orElseThrow());
+                  losses.add(cause.orElseThrow());
                   throw new IllegalStateException("thrown by a test on purpose");
                 })
             .toCompletableFuture();
     Acquiring asked = session.grant(7);
     assertThat(result(acquired)).isTrue();
     asked.lost().accept("taken away");
-    assertThat(told.poll(30, TimeUnit.SECONDS)).isNotNull();
+    assertThat(losses.poll(30, TimeUnit.SECONDS)).isNotNull();
     CompletableFuture<Boolean> again = acquire();
     session.grant(8);
     assertThat(result(again)).isTrue();
   }
 
   @Test
-  void a_session_that_cannot_be_started_fails_what_needs_it() {
+  void acquire_and_release_fail_if_the_session_cannot_start() {
     RaftLease without =
         new RaftLease(
             lease.getSettings(),
@@ -292,7 +292,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void a_time_to_live_that_no_election_fits_into_is_refused() {
+  void durations_out_of_range_are_rejected() {
     assertThatThrownBy(() -> lease("heartbeat-timeout = 1s, heartbeat-interval = 100ms"))
         .hasMessageContaining("heartbeat-timeout")
         .hasMessageContaining("1500 ms")
@@ -315,7 +315,7 @@ class RaftLeaseTest {
 
   private CompletableFuture<Boolean> acquire() {
     return lease
-        .acquire((Optional<Throwable> cause) -> told.add(cause.orElseThrow()))
+        .acquire((Optional<Throwable> cause) -> losses.add(cause.orElseThrow()))
         .toCompletableFuture();
   }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A session whose answers the test gives. */
+/** A fake session that queues requests for the test to answer. */
 final class ScriptedSession implements Session {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -31,7 +31,7 @@ final class ScriptedSession implements Session {
 
   record Releasing(String name, Duration timeout, CompletableFuture<Boolean> answer) {}
 
-  /** What is asked next. */
+  /** Waits for the next request and returns it. */
   static <T> T next(BlockingQueue<T> questions) throws InterruptedException {
     T next = questions.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     if (next == null) {
@@ -40,7 +40,7 @@ final class ScriptedSession implements Session {
     return next;
   }
 
-  /** Answers the next acquisition: granted. */
+  /** Grants the next acquisition. */
   Acquiring grant(long token) throws InterruptedException {
     Acquiring next = next(acquiring);
     valid.add(token);

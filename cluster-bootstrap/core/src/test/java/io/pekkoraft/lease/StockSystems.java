@@ -26,14 +26,14 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
  * Actor systems of one application in one JVM, as a Pekko Cluster over Artery, the first three of
  * which host the coordination group. Links between them can be cut.
  */
-@SuppressWarnings("deprecation") // what Artery's test mode is told in belongs to the old remoting
+@SuppressWarnings("deprecation") // Artery's test mode uses the commands of classic remoting.
 public final class StockSystems implements AutoCloseable {
   private static final String NAME = "stock";
   private static final String IDS = "abcde";
   private static final int MEMBERS = 3;
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** A cluster with short times, and as an application would have it else. */
+  /** A typical application's Cluster settings, but with short timeouts. */
   private static final String BASE =
       """
       pekko {
@@ -78,7 +78,7 @@ public final class StockSystems implements AutoCloseable {
   private StockSystems() {}
 
   /**
-   * @param application what an application would configure
+   * @param application settings that override the base configuration
    */
   static StockSystems start(int count, Path directory, String application) {
     StockSystems started = new StockSystems();
@@ -105,7 +105,7 @@ public final class StockSystems implements AutoCloseable {
     until("system " + i + " gives it back", () -> released(lease));
   }
 
-  /** False if nobody can say. */
+  /** Releases the lease, and returns false if the outcome is unknown. */
   static boolean released(Lease lease) {
     return lease.release().toCompletableFuture().exceptionally(failure -> false).join();
   }
@@ -141,7 +141,7 @@ public final class StockSystems implements AutoCloseable {
     return systems.get(i);
   }
 
-  /** As the Cluster names it when it asks for leases. */
+  /** Returns the owner name that Pekko uses for this system's leases. */
   String hostPort(int i) {
     return Cluster.get(get(i)).selfMember().address().hostPort();
   }
@@ -162,7 +162,7 @@ public final class StockSystems implements AutoCloseable {
     return get(i).whenTerminated().isCompleted();
   }
 
-  /** The system ends without a word to anybody: nothing is handed over, nobody leaves. */
+  /** Terminates a system without a handover and without leaving the Cluster. */
   void end(int i) {
     systems.forEach(FaultDetector::expectFaults);
     get(i).terminate();
@@ -171,7 +171,7 @@ public final class StockSystems implements AutoCloseable {
 
   // --- the network
 
-  /** Whether anything passes between the two. */
+  /** Cuts or restores the link between two systems. */
   void link(int one, int other, boolean passes) {
     systems.forEach(FaultDetector::expectFaults);
     link(get(one), get(other), passes);
@@ -195,7 +195,7 @@ public final class StockSystems implements AutoCloseable {
             new ThrottlerTransportAdapter.SetThrottle(peer.address(), bothDirections(), mode));
   }
 
-  /** Scala's nested object, of which Java knows no name. */
+  /** Loads a nested Scala object by reflection, because Java source cannot refer to it. */
   private static ThrottlerTransportAdapter.Direction bothDirections() {
     try {
       return (ThrottlerTransportAdapter.Direction)

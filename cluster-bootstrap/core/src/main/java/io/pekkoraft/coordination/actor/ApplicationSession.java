@@ -120,7 +120,7 @@ public final class ApplicationSession implements Session {
       this.offer = offer;
     }
 
-    /** If the callback throws, nobody would use or release the name, so it is given back. */
+    /** Releases the name if the callback throws, because it would otherwise stay held but unused. */
     private void callOrGiveBack(long token, Runnable callback) {
       call(
           () -> {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * coordination group, a coordinator.
  */
 public final class Coordination {
-  /** The start of the names under which singletons are assigned. */
+  /** The prefix of singleton names in the coordination table. */
   public static final String SINGLETON_PREFIX = "singleton/";
 
   private static final String DISPATCHER = "pekko-raft.dispatcher";
@@ -37,26 +37,23 @@ public final class Coordination {
    * This process's member of the coordination group.
    *
    * @param table the state machine that the member was started with
-   * @param own decides which coordinators the session believes
+   * @param own decides which coordinators the session trusts
    */
   public record Hosted(RaftGroup group, CoordinationTable table, OwnGroup own) {
-    /** For a session that believes the coordinators at all known addresses. */
+    /** Creates an instance whose session trusts the coordinators at all known addresses. */
     public Hosted(RaftGroup group, CoordinationTable table) {
       this(group, table, OwnGroup.UNKNOWN);
     }
   }
 
   /**
-   * Starts it; once in an actor system, for each group.
+   * Starts the session and the coordinator. Call this once per actor system and group.
    *
-   * @param addresses of the members' actor systems, as they are known at present, as {@code
-   *     pekko://system@host:port}; asked by any thread. Members that join later are learned from
-   *     these
-   * @param hosted null in a client
-   * @param begin told the session before it begins; returns the boot ids of earlier runs of this
-   *     process, under the same name, that are certainly over
-   * @return the session; it lives as long as the actor system
-   * @throws IllegalStateException if the system's remoting would lose messages; says what to set
+   * @param addresses supplies the known addresses of the members, as {@code pekko://system@host:port}, and must be thread-safe. The session asks these members about later ones
+   * @param hosted this process's member, or null in a client
+   * @param begin receives the session id before the session starts, and returns the boot ids of earlier runs at the same address that have certainly ended
+   * @return the session, which lives as long as the actor system
+   * @throws IllegalStateException if the remoting settings would lose messages
    */
   public static Session start(
       ActorSystem<?> system,
@@ -84,7 +81,7 @@ public final class Coordination {
     MemberLookup members =
         new MemberLookup(system, settings.group(), () -> addresses.get().values());
     OwnGroup own = hosted == null ? OwnGroup.UNKNOWN : hosted.own();
-    ActorRef<Object> speaking =
+    ActorRef<Object> sessionActor =
         Transport.of(system)
             .start(
                 SessionActor.create(session, settings, members),
@@ -97,12 +94,12 @@ public final class Coordination {
                             && members.mayBeCurrent(reply.from(), reply.pong()::showsEpoch)
                         ? reply.from()
                         : null);
-    actor.set(speaking);
+    actor.set(sessionActor);
     HandOverBarrier.register(system, settings, session, hosted, addresses);
     return new ApplicationSession(system, session);
   }
 
-  /** Empty for Pekko's default, so that it equals the version of a release that sends none. */
+  /** Maps Pekko's default version to the empty string, to match older releases, which send no version. */
   private static String appVersion(ActorSystem<?> system) {
     String version = system.settings().config().getString("pekko.cluster.app-version");
     return version.equals("0.0.0")

@@ -8,12 +8,10 @@ import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 
 /**
- * How sessions and coordinators behave; {@code reference.conf} explains each key.
+ * The settings of sessions and coordinators. {@code reference.conf} explains each key.
  *
- * @param group name of the coordination group
- * @param pingInterval how often a session speaks: {@code pekko-raft.heartbeat-interval}
- * @param electionTimeout of the group
- * @param driftBound of the group
+ * @param group the name of the coordination group
+ * @param pingInterval the time between a session's pings, {@code pekko-raft.heartbeat-interval}
  */
 public record CoordinationSettings(
     String group,

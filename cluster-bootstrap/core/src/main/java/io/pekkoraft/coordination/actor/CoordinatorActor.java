@@ -38,7 +38,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorActor.class);
   private static final String DISPATCHER = "pekko-raft.dispatcher";
 
-  /** References of sessions that are kept; the oldest is dropped, and looked up again. */
+  /** The size of the cache of session references. The oldest entry is evicted first. */
   private static final int MAX_KNOWN = 1000;
 
   private enum Tick {
@@ -74,7 +74,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
    *
    * @param group this process's member
    * @param table that member's state machine
-   * @param address of this actor system
+   * @param address the address of this actor system
    */
   static void start(
       ActorSystem<?> system,
@@ -89,7 +89,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
               return Behaviors.setup(
                   context -> new CoordinatorActor(context, settings, group, table, address));
             });
-    // A mistake of ours in an answer must not leave a leader that grants nothing.
+    // Restart on failure, so that a bug cannot leave a leader that grants no leases.
     ActorRef<Object> unused =
         Transport.of(system)
             .start(
@@ -114,7 +114,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     if (session == null) {
       return this;
     }
-    lookWhoLeads();
+    updateLeadership();
     Grants.Answer answer = grants.onPing(ping, clock.monotonicNanos());
     propose(answer.proposals());
     if (answer.pong() != null) {
@@ -124,12 +124,12 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onTick() {
-    lookWhoLeads();
+    updateLeadership();
     propose(grants.tick(clock.monotonicNanos()));
     return this;
   }
 
-  private void lookWhoLeads() {
+  private void updateLeadership() {
     Leadership present = group.leadership();
     if (present == leadership) {
       return;
@@ -178,10 +178,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     return this;
   }
 
-  /**
-   * By its path, not by a reference: a session that starts again is found as it was before. Null if
-   * its name is no address.
-   */
+  /** Looks a session up by its path, which stays valid across restarts. Returns null if the session's name is not an address. */
   private @Nullable Recipient session(SessionId id) {
     Recipient known = sessions.get(id);
     if (known == null) {

@@ -6,6 +6,6 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 /**
  * A coordinator's answer.
  *
- * @param from address of its actor system: where the next ping goes
+ * @param from the coordinator's address, to which the session sends its next ping
  */
 record CoordinatorReply(String from, Pong pong) implements DeadLetterSuppression {}

@@ -10,9 +10,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The caller's stage of a request for a lease. A loss is reported after the callbacks of this stage
- * have run, or the caller could note the grant last and believe that it holds the lease. A callback
- * may also do its work under the lease, so it is awaited for a tenth of the time to live at most.
+ * Delivers the result of a lease request to the caller before any loss of that lease. In the opposite order, the caller would believe that it still holds the lease. The loss therefore waits for the callbacks of the result, but for at most a tenth of the time to live, because a callback may do long work under the lease.
  */
 public final class GrantAnswer<T> {
   private static final int PATIENCE_DIVISOR = 10;
@@ -22,7 +20,7 @@ public final class GrantAnswer<T> {
   private final Executor callbacks;
 
   /**
-   * @param result of the request; its thread runs no code of the caller
+   * @param result the result of the request; the thread that completes it runs none of the caller's code
    */
   public GrantAnswer(ActorSystem<?> system, CompletionStage<T> result, Duration timeToLive) {
     callbacks = Completions.of(system).executor();
@@ -47,7 +45,7 @@ public final class GrantAnswer<T> {
     return stage.minimalCompletionStage();
   }
 
-  /** Runs a task, which may block, once the caller has the result; never, if the request failed. */
+  /** Runs a task once the caller has the result, unless the request failed. The task may block. */
   public void afterwards(Consumer<T> task) {
     var unused = noted.thenAcceptAsync(task, callbacks);
   }

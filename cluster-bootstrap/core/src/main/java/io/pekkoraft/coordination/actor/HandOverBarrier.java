@@ -31,13 +31,9 @@ import scala.concurrent.ExecutionContext;
 /**
  * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
  * the singletons of this process have stopped. A member also waits for the singletons of other
- * processes that shut down, because those need a majority for their leases and their journal. If no
- * majority stays, it first waits a few seconds for their shutdowns to begin.
+ * processes that shut down, because those need a majority for their leases and their journal. If fewer than a majority of the members stay up, the member first waits a few seconds for the other hosts to begin their shutdown.
  *
- * <p>The actor exists from the start of the shutdown, so a member learns of another process's
- * shutdown by looking it up there. No instance waits for a barrier, so barriers cannot block each
- * other. The end of the wait releases nothing: a name is released only when its instance has
- * stopped.
+ * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot deadlock. Passing the barrier releases no name: a name is released only when its singleton has stopped.
  */
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
@@ -56,7 +52,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   /** Kubernetes and Docker Compose signal the processes of a full stop up to this far apart. */
   private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
 
-  /** After so many election timeouts without a leader, the majority is assumed to be gone. */
+  /** After this many election timeouts without a leader, the majority is assumed to be lost. */
   private static final int LONGEST_ELECTION = 6;
 
   private enum Command implements NoSerializationVerificationNeeded {
@@ -243,7 +239,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
     return awaitsAnswer || awaitsHost || (hasSeenOtherHost && isInGrace);
   }
 
-  /** Asks the other members again, and returns what their answers show so far. */
+  /** Queries the other members again, and returns true if the replies so far show that a majority stays up. */
   private boolean doesMajorityStay() {
     Map<NodeId, String> known = addresses.get();
     known.values().stream()

@@ -80,16 +80,16 @@ final class LeaseRequests {
   }
 
   CompletionStage<Boolean> release(
-      String name, String owner, long deadlineNanos, long nowNanos, List<Runnable> tell) {
+      String name, String owner, long deadlineNanos, long nowNanos, List<Runnable> notifications) {
     Asking present = asking.get(name);
     if (present != null && present.owner().equals(owner)) {
       asking.remove(name);
       holding.forget(name);
-      answer(present, new Acquired.Unknown("it was released meanwhile"), tell);
+      answer(present, new Acquired.Unknown("it was released meanwhile"), notifications);
     }
     Long token = holding.token(name);
     if (token != null && owner.equals(holding.owner(name))) {
-      held.remove(name); // given back is not lost
+      held.remove(name); // A release must not be reported as a loss.
       holding.released(name, token);
     }
     CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -97,7 +97,7 @@ final class LeaseRequests {
     return result;
   }
 
-  void granted(Granted event, List<Runnable> tell) {
+  void granted(Granted event, List<Runnable> notifications) {
     Asking asked = asking.remove(event.name());
     if (asked == null || asked.waiters().isEmpty()) {
       holding.released(event.name(), event.token());
@@ -105,35 +105,35 @@ final class LeaseRequests {
     }
     Waiter newest = asked.waiters().get(asked.waiters().size() - 1);
     held.put(event.name(), new Held(event.token(), event.owner(), newest.lost()));
-    answer(asked, new Acquired.Granted(event.token()), tell);
+    answer(asked, new Acquired.Granted(event.token()), notifications);
   }
 
-  void refused(Refused event, List<Runnable> tell) {
+  void refused(Refused event, List<Runnable> notifications) {
     Asking asked = asking.remove(event.name());
     if (asked != null) {
-      answer(asked, new Acquired.HeldBy(event.heldBy()), tell);
+      answer(asked, new Acquired.HeldBy(event.heldBy()), notifications);
     }
   }
 
-  void lost(LeaseLost event, List<Runnable> tell) {
+  void lost(LeaseLost event, List<Runnable> notifications) {
     Held lease = held.get(event.name());
     if (lease != null && lease.token() == event.token()) {
       held.remove(event.name());
-      tell.add(() -> lease.lost().accept(event.reason()));
+      notifications.add(() -> lease.lost().accept(event.reason()));
     }
   }
 
-  private static void answer(Asking asked, Acquired answer, List<Runnable> tell) {
+  private static void answer(Asking asked, Acquired answer, List<Runnable> notifications) {
     for (Waiter waiter : asked.waiters()) {
-      tell.add(() -> waiter.result().complete(answer));
+      notifications.add(() -> waiter.result().complete(answer));
     }
   }
 
-  /** Answers what can be answered, or has waited long enough. */
-  void settle(long nowNanos, String reason, List<Runnable> tell) {
+  /** Completes the requests that are confirmed or have timed out. */
+  void settle(long nowNanos, String reason, List<Runnable> notifications) {
     for (Iterator<Map.Entry<String, Asking>> all = asking.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<String, Asking> entry = all.next();
-      expire(entry.getValue(), nowNanos, reason, tell);
+      expire(entry.getValue(), nowNanos, reason, notifications);
       if (entry.getValue().waiters().isEmpty()) {
         all.remove();
         holding.forget(entry.getKey());
@@ -144,13 +144,13 @@ final class LeaseRequests {
           boolean gone = isGone(release);
           boolean over = nowNanos - release.deadlineNanos() >= 0;
           if (gone || over) {
-            tell.add(() -> release.result().complete(gone));
+            notifications.add(() -> release.result().complete(gone));
           }
           return gone || over;
         });
   }
 
-  private static void expire(Asking asked, long nowNanos, String reason, List<Runnable> tell) {
+  private static void expire(Asking asked, long nowNanos, String reason, List<Runnable> notifications) {
     asked
         .waiters()
         .removeIf(
@@ -158,7 +158,7 @@ final class LeaseRequests {
               boolean over = nowNanos - waiter.deadlineNanos() >= 0;
               if (over) {
                 String why = reason.isEmpty() ? "no decision in time" : reason;
-                tell.add(() -> waiter.result().complete(new Acquired.Unknown(why)));
+                notifications.add(() -> waiter.result().complete(new Acquired.Unknown(why)));
               }
               return over;
             });
@@ -170,13 +170,13 @@ final class LeaseRequests {
         || holding.isGone(release.name(), release.sinceNanos());
   }
 
-  /** The session ends: nobody will answer any more. */
-  void end(List<Runnable> tell) {
-    asking.values().forEach(asked -> answer(asked, new Acquired.Unknown(LocalSession.ENDED), tell));
+  /** Ends all pending requests and reports all leases as lost, because the session has ended. */
+  void end(List<Runnable> notifications) {
+    asking.values().forEach(asked -> answer(asked, new Acquired.Unknown(LocalSession.ENDED), notifications));
     asking.clear();
-    releasing.forEach(release -> tell.add(() -> release.result().complete(false)));
+    releasing.forEach(release -> notifications.add(() -> release.result().complete(false)));
     releasing.clear();
-    held.values().forEach(lease -> tell.add(() -> lease.lost().accept(LocalSession.ENDED)));
+    held.values().forEach(lease -> notifications.add(() -> lease.lost().accept(LocalSession.ENDED)));
     held.clear();
   }
 }

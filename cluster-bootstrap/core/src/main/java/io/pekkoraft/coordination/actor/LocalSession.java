@@ -53,7 +53,7 @@ final class LocalSession implements Session {
   private final Map<String, Tenure> tenures = new HashMap<>();
   private final Map<String, List<Consumer<Optional<Location>>>> watchers = new HashMap<>();
   private final List<Leaving> leaving = new ArrayList<>();
-  private final List<Runnable> unsaid = new ArrayList<>();
+  private final List<Runnable> pendingNotifications = new ArrayList<>();
   private boolean ended;
 
   private final long startedNanos;
@@ -61,9 +61,9 @@ final class LocalSession implements Session {
   private volatile boolean answered;
 
   /**
-   * @param endedBootIds the boot ids of this process's earlier runs, as {@link Holding} wants them
-   * @param clock monotonic, in nanoseconds; read by any thread
-   * @param nudge told that there is something to say; any thread
+   * @param endedBootIds the boot ids of earlier runs of this process that have certainly ended
+   * @param clock a thread-safe monotonic clock, in nanoseconds
+   * @param nudge called on any thread when a ping or a notification is due
    */
   LocalSession(
       SessionId id,
@@ -110,7 +110,7 @@ final class LocalSession implements Session {
     return clock.getAsLong() - (answered ? answeredNanos : startedNanos);
   }
 
-  // --- names that are assigned
+  // --- assigned names
 
   /** Returns the names that are assigned to this process and not yet released. */
   synchronized List<String> assigned() {
@@ -131,7 +131,7 @@ final class LocalSession implements Session {
     synchronized (this) {
       holding.withdraw(name);
       offers.remove(name);
-      handOver(name, unsaid);
+      handOver(name, pendingNotifications);
     }
     nudge.run();
   }
@@ -163,7 +163,7 @@ final class LocalSession implements Session {
     nudge.run();
   }
 
-  // --- where a name acts
+  // --- watched names
 
   @Override
   public Runnable watch(String name, Consumer<Optional<Location>> watcher) {
@@ -171,7 +171,7 @@ final class LocalSession implements Session {
       holding.watch(name);
       watchers.computeIfAbsent(name, first -> new ArrayList<>()).add(watcher);
       Optional<Location> present = location(holding.located(name));
-      unsaid.add(() -> watcher.accept(present));
+      pendingNotifications.add(() -> watcher.accept(present));
     }
     nudge.run();
     return () -> unwatch(name, watcher);
@@ -191,7 +191,7 @@ final class LocalSession implements Session {
         : Optional.of(new Location(instance.token(), instance.path()));
   }
 
-  // --- leases that are asked for
+  // --- acquired leases
 
   @Override
   public CompletionStage<Acquired> acquire(
@@ -219,13 +219,13 @@ final class LocalSession implements Session {
       }
       long now = clock.getAsLong();
       result =
-          leases.release(name, owner, now + RequestQueue.bounded(timeout).toNanos(), now, unsaid);
+          leases.release(name, owner, now + RequestQueue.bounded(timeout).toNanos(), now, pendingNotifications);
     }
     nudge.run();
     return result;
   }
 
-  // --- the end
+  // --- shutdown
 
   @Override
   public CompletionStage<Void> leave(Duration timeout) {
@@ -237,7 +237,7 @@ final class LocalSession implements Session {
       if (leaving.isEmpty()) {
         holding.leave();
         for (Grant grant : holding.assigned()) {
-          handOver(grant.name(), unsaid);
+          handOver(grant.name(), pendingNotifications);
         }
       }
       leaving.add(new Leaving(clock.getAsLong() + RequestQueue.bounded(timeout).toNanos(), result));
@@ -246,10 +246,10 @@ final class LocalSession implements Session {
     return result;
   }
 
-  // --- what the actor brings
+  // --- calls from the session actor
 
   /**
-   * @param complete true if it may go to a coordinator that knows nothing of this session
+   * @param complete true to include the full state, for a coordinator that may not know this session
    */
   synchronized Ping ping(boolean complete) {
     return holding.ping(clock.getAsLong(), complete);
@@ -259,7 +259,7 @@ final class LocalSession implements Session {
     return holding.hasNews();
   }
 
-  /** Returns what users are to be told. */
+  /** Handles a pong, and returns the notifications to run outside the lock. */
   synchronized List<Runnable> onPong(Pong pong) {
     long now = clock.getAsLong();
     List<HoldingEvent> events = holding.onPong(pong, now);
@@ -274,15 +274,15 @@ final class LocalSession implements Session {
     return holding.follows(pong);
   }
 
-  /** Time passes. Returns what users are to be told. */
+  /** Expires leases and requests, and returns the notifications to run outside the lock. */
   synchronized List<Runnable> tick() {
     long now = clock.getAsLong();
     return tell(holding.tick(now), now);
   }
 
   private List<Runnable> tell(List<HoldingEvent> events, long nowNanos) {
-    List<Runnable> tell = new ArrayList<>(unsaid);
-    unsaid.clear();
+    List<Runnable> tell = new ArrayList<>(pendingNotifications);
+    pendingNotifications.clear();
     events.forEach(event -> tell(event, tell));
     leases.settle(nowNanos, reason(), tell);
     boolean empty = holding.hasHandedOverAll();
@@ -344,11 +344,11 @@ final class LocalSession implements Session {
     }
   }
 
-  /** The actor has stopped: nothing is renewed any more. Returns what users are to be told. */
+  /** Ends the session when its actor has stopped, and returns the final notifications. */
   synchronized List<Runnable> end() {
     ended = true;
-    List<Runnable> tell = new ArrayList<>(unsaid);
-    unsaid.clear();
+    List<Runnable> tell = new ArrayList<>(pendingNotifications);
+    pendingNotifications.clear();
     leases.end(tell);
     holding.end();
     leaving.forEach(one -> tell.add(() -> one.result().complete(null)));

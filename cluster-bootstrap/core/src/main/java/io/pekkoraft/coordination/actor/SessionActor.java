@@ -29,19 +29,19 @@ import org.slf4j.LoggerFactory;
 final class SessionActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(SessionActor.class);
 
-  /** A coordinator that has not answered for so many intervals does not lead any more. */
-  private static final int PATIENCE = 3;
+  /** After this many ping intervals without a reply, the session pings all coordinators again. */
+  private static final int MAX_UNANSWERED_INTERVALS = 3;
 
-  /** In election timeouts: an election is over, and a process under load has had its turn. */
-  private static final int SILENCE = 10;
+  /** The lack of a coordinator is logged after this many election timeouts, which allows for an election under load. */
+  private static final int SILENT_ELECTION_TIMEOUTS = 10;
 
-  /** What is said in bursts is told in one ping. */
-  private static final Duration SOON = Duration.ofMillis(2);
+  /** Changes within this time are batched into one ping. */
+  private static final Duration BATCH_DELAY = Duration.ofMillis(2);
 
-  /** What it is told in this process. */
+  /** The actor's local messages. */
   enum Command {
     TICK,
-    /** There is something to say. */
+    /** The session has a change to send or a notification to deliver. */
     NUDGE,
     SPEAK
   }
@@ -55,12 +55,12 @@ final class SessionActor extends AbstractBehavior<Object> {
   /** The coordinator that was found last, whether or not it still answers. */
   private String leader = "";
 
-  /** True if none has answered for long: the log has the changes of this. */
+  /** True if no coordinator has replied for a long time. Changes of this flag are logged. */
   private boolean isSilent = true;
 
   private @Nullable Recipient coordinator;
   private long answeredNanos;
-  private long spokenNanos;
+  private long pingedNanos;
   private long lookedNanos;
 
   private SessionActor(
@@ -110,26 +110,26 @@ final class SessionActor extends AbstractBehavior<Object> {
       case TICK -> {
         tell(session.tick());
         long quietNanos = clock.monotonicNanos() - answeredNanos;
-        if (coordinator != null && quietNanos > PATIENCE * settings.pingInterval().toNanos()) {
+        if (coordinator != null && quietNanos > MAX_UNANSWERED_INTERVALS * settings.pingInterval().toNanos()) {
           coordinator = null;
         }
-        if (!isSilent && quietNanos > SILENCE * settings.electionTimeout().toNanos()) {
+        if (!isSilent && quietNanos > SILENT_ELECTION_TIMEOUTS * settings.electionTimeout().toNanos()) {
           isSilent = true;
           LOG.info("no coordinator answers; the last one was at {}", leader);
         }
-        speak();
+        sendPing();
         lookUpMembers();
       }
       case NUDGE -> {
         tell(session.tick());
-        // At once if it was quiet: the remoting of a system that ends takes nothing a moment later.
-        if (clock.monotonicNanos() - spokenNanos >= SOON.toNanos()) {
-          speak();
+        // Send the first change at once, because a terminating system soon stops its remoting.
+        if (clock.monotonicNanos() - pingedNanos >= BATCH_DELAY.toNanos()) {
+          sendPing();
         } else if (!timers.isTimerActive(Command.SPEAK)) {
-          timers.startSingleTimer(Command.SPEAK, Command.SPEAK, SOON);
+          timers.startSingleTimer(Command.SPEAK, Command.SPEAK, BATCH_DELAY);
         }
       }
-      case SPEAK -> speak();
+      case SPEAK -> sendPing();
     }
     return this;
   }
@@ -155,8 +155,8 @@ final class SessionActor extends AbstractBehavior<Object> {
     return this;
   }
 
-  private void speak() {
-    spokenNanos = clock.monotonicNanos();
+  private void sendPing() {
+    pingedNanos = clock.monotonicNanos();
     Recipient known = coordinator;
     Ping ping = session.ping(known == null);
     if (known != null) {
@@ -171,7 +171,7 @@ final class SessionActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** Asks the coordinator once per election timeout, and everybody while there is none. */
+  /** Requests the member list from the leader once per election timeout, or from all members while no leader is known. */
   private void lookUpMembers() {
     long now = clock.monotonicNanos();
     if (coordinator == null) {

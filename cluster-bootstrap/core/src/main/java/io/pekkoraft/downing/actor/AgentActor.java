@@ -27,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * the leader does not answer directly, and it opens the {@link Gate}.
  */
 final class AgentActor extends AbstractBehavior<Object> {
-  /** After so many reports without a direct answer, the next one goes to all members. */
-  private static final int PATIENCE = 2;
+  /** After this many reports without a direct reply, reports go to all members. */
+  private static final int MAX_UNANSWERED = 2;
 
   /**
-   * The node is shutting down. The future completes when the log has recorded that, or when a
-   * further wait is of no use. A downed node first stops its work, for which Pekko has not waited.
+   * Announces that the node is shutting down. The future completes when the log has recorded the resignation, or when the wait times out. A downed node first stops its entities and singletons, because Pekko does not wait for them.
    *
    * @param limitNanos how long an idle node waits for a leader
    */
@@ -54,7 +53,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   private @Nullable Resign resign;
   private long resignedNanos;
   private String leader = "";
-  private long unanswered = PATIENCE;
+  private long unanswered = MAX_UNANSWERED;
   private String refusal = "";
   private long answeredNanos;
   private long lookedNanos;
@@ -95,7 +94,7 @@ final class AgentActor extends AbstractBehavior<Object> {
         .onMessage(
             ClientEnvelope.class,
             answer -> {
-              members.onAnswer(answer, unanswered < PATIENCE ? leader : "");
+              members.onAnswer(answer, unanswered < MAX_UNANSWERED ? leader : "");
               return this;
             })
         .onAnyMessage(
@@ -118,18 +117,19 @@ final class AgentActor extends AbstractBehavior<Object> {
 
   private Behavior<Object> onTick() {
     long now = clock.monotonicNanos();
-    if (unanswered >= PATIENCE) {
+    if (unanswered >= MAX_UNANSWERED) {
       agent.endIfShutOut(members.addresses(), Transport.of(getContext().getSystem())::isConnected);
     }
     update(now);
     Report report = agent.report(now);
-    Set<String> receivers = unanswered < PATIENCE ? Set.of(leader) : members.addresses();
+    Set<String> receivers = unanswered < MAX_UNANSWERED ? Set.of(leader) : members.addresses();
     if (report != null) {
       hasJoined = true;
       unanswered++;
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
     }
-    // A node that has left must end within its removal margin, and its actors have had their time.
+    // After a graceful leave, the actors have had time to stop, and the node must end within its
+    // removal margin.
     boolean awaitsStop = gate.isStopping() && agent.resigned() != Expulsion.Cause.LEFT;
     if (resign != null && (report == null || !awaitsExpulsion(resign, now)) && !awaitsStop) {
       resign.recorded().complete(Done.done());
@@ -142,8 +142,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * An idle node waits through an election. If its resignation were lost, the nodes that stay would
-   * take it for busy, and start nothing during the removal margin.
+   * Returns true while the shutdown should wait for the expulsion. An idle node waits even through an election: without its resignation, the other nodes would assume that it is busy, and start no actors during the removal margin.
    */
   private boolean awaitsExpulsion(Resign request, long now) {
     boolean isIdle = agent.resigned() == Expulsion.Cause.LEFT && !agent.hasAbortedWork();
@@ -157,7 +156,7 @@ final class AgentActor extends AbstractBehavior<Object> {
       long now = clock.monotonicNanos();
       update(now); // A pause that this verdict ends is still logged and counted.
       agent.onVerdict(verdict, now);
-      // A leader of another epoch must not keep the reports from the other members.
+      // If the leader is of another epoch, keep reporting to all members.
       if (!envelope.relayed() && verdict.epoch() == agent.epoch()) {
         leader = envelope.from();
         unanswered = 0;
@@ -173,14 +172,14 @@ final class AgentActor extends AbstractBehavior<Object> {
     resign = request;
     resignedNanos = clock.monotonicNanos();
     agent.resign(Expulsion.Cause.LEFT);
-    // After the preparation Pekko stops no singleton, however long the phases are.
+    // After prepareForFullClusterShutdown, Pekko never stops singletons, so do not warn of them.
     if (cluster.isPreparedForFullShutdown() ? agent.hasAbortedEntities() : agent.hasAbortedWork()) {
       status.abortedWork();
     }
     return onTick();
   }
 
-  /** This actor answers, so that it has seen the Cluster's events from before the request. */
+  /** Answers lease requests on this actor, so that all earlier Cluster events have been processed. */
   private Behavior<Object> answerLeases() {
     long now = clock.monotonicNanos();
     gate.answerLeases(agent.mayStart(now), agent.mayStartShard(now), now);

@@ -41,7 +41,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private @Nullable NodeId leader;
   private long term;
 
-  /** In how many intervals reports were relayed since the leader last answered one. */
+  /** The number of intervals with relayed reports since the leader's last reply. */
   private long unanswered;
 
   private boolean needsLeader;
@@ -126,7 +126,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** A healthy Cluster does not need the leader's address, so it does not ask for it. */
+  /** Looks up the leader only while reports need relaying, which a healthy Cluster does not need. */
   private void askForStatus() {
     if (needsLeader) {
       group.status().thenAccept(getContext().getSelf()::tell);
@@ -146,7 +146,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * A leader of an earlier release, or one with downing off, would leave all nodes without leases.
+   * Requests the leadership if the leader ignores reports. A leader of an older release, or with downing off, would otherwise leave all nodes without leases.
    */
   private void takeOverIfUnanswered(RaftStatus own) {
     String address = leaderAddress();

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the arbiter sees of its process. It keeps connections to all admitted nodes, also while the
+ * The arbiter's access to its process. It keeps connections to all admitted nodes, even while the
  * member follows, so that a new leader has its own evidence of a crash.
  */
 final class ArbiterProcess implements ArbiterPort {

@@ -27,7 +27,7 @@ import scala.jdk.javaapi.CollectionConverters;
  *
  * <p>Pekko overwrites the mailbox in an actor's {@code Props} with that of the deployment. The
  * application's {@code Props} survive only in the closure that creates the shard or the singleton's
- * manager. Calling that closure would run the application's factory again, so its fields are read.
+ * manager. Calling that closure would run the application's factory again, so its fields are read. If these internals of Pekko change, the actor gets the default mailbox.
  */
 final class ChosenMailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -37,7 +37,7 @@ final class ChosenMailbox {
   private static final String INTERNAL = "pekko.actor.internal-dispatcher";
   private static final String SAME_AS_PARENT = "..";
 
-  /** The closure that creates a shard holds the one that makes the {@code Props} of an entity. */
+  /** The search depth. The {@code Props} of an entity are in a closure nested in the shard's closure. */
   private static final int DEPTH = 3;
 
   private final Map<ActorPath, String> byRegion = new ConcurrentHashMap<>();
@@ -45,9 +45,7 @@ final class ChosenMailbox {
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
   /**
-   * Pekko does not resolve {@code DispatcherSelector.sameAsParent} for an actor whose deployment
-   * names a mailbox. So its placeholder becomes a second name of the dispatcher of the shards.
-   * Unless the application has changed that, it is also the one of the singletons' managers.
+   * Registers the id of {@code DispatcherSelector.sameAsParent} as an alias of the shards' dispatcher, which singleton managers also use by default. Pekko does not resolve that id for an actor whose deployment names a mailbox.
    */
   static void resolveSameAsParent(ActorSystem system) {
     Config config = system.settings().config();
@@ -96,7 +94,7 @@ final class ChosenMailbox {
     for (Object argument : CollectionConverters.asJava(parent.args())) {
       Props found = propsIn(argument, DEPTH);
       if (found != null) {
-        return found.deploy().mailbox(); // Props.mailbox would turn no choice into the default.
+        return found.deploy().mailbox(); // Unlike Props.mailbox, this does not apply the default.
       }
     }
     return Deploy.NoMailboxGiven();

@@ -5,7 +5,7 @@ import io.pekkoraft.downing.ClusterPort;
 import io.pekkoraft.downing.NodeAgent;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The Cluster as the {@link AgentActor} uses it. A stand-in replaces it on virtual time. */
+/** The {@link AgentActor}'s view of the Cluster. Simulations replace it with a fake. */
 interface ClusterMembership extends ClusterPort {
 
   ClusterNode self();
@@ -13,10 +13,10 @@ interface ClusterMembership extends ClusterPort {
   /** False if the node has another downing provider. */
   boolean logDecides();
 
-  /** Whether another member does not shut down, as far as this node knew while it was a member. */
+  /** Returns true if another node was still up when this node last saw the membership. */
   boolean hasStayingMember();
 
-  /** Whether {@code prepareForFullClusterShutdown} was called. Any thread may ask. */
+  /** Returns true if {@code prepareForFullClusterShutdown} was called. Thread-safe. */
   boolean isPreparedForFullShutdown();
 
   /** The actor has to pass the events to {@link #onEvent}. */

@@ -39,9 +39,9 @@ public final class Downing {
   /**
    * The groups of this process. Any thread may call the suppliers.
    *
-   * @param addresses of the processes that have members
-   * @param members those that run here, by the name of their group
-   * @param hasFailedMember whether one of those should take part in its group, but does not
+   * @param addresses supplies the addresses of the processes that have members
+   * @param members supplies the local members by group name
+   * @param hasFailedMember tests whether a local member should take part in its group, but does not
    * @param askToHandOver asks the coordination group's leader at an address to transfer its
    *     leadership to a member
    */
@@ -92,9 +92,7 @@ public final class Downing {
   }
 
   /**
-   * Whether a gated handler could begin now, so that the node is certainly not expelled. Always
-   * true in a process that needs no node lease. Any thread may ask, once the coordination has
-   * started.
+   * Returns true if entities and singletons may handle a message now, which implies that the node is not expelled. Always true in a process that needs no node lease. Thread-safe once the coordination has started.
    */
   public static boolean mayRun(ActorSystem<?> system) {
     return Gate.of(system).isOpenOrUnused();
@@ -106,8 +104,8 @@ public final class Downing {
   }
 
   /**
-   * @param addresses of the processes that are configured to have members
-   * @param epoch of this process's member; 0 if it is unknown or there is no member
+   * @param addresses supplies the configured addresses of the members
+   * @param epoch supplies the local member's epoch, or 0 if it is unknown or there is no member
    */
   static ActorRef<Object> startAgent(
       ActorSystem<?> system,

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The bytes of a {@link DowningEnvelope}. {@code docs/format.md} has the fields. */
+/** Serializes a {@link DowningEnvelope}. {@code docs/format.md} lists the fields. */
 public final class DowningSerializer extends FrameSerializer {
   private static final byte REPORT = 1;
   private static final byte VERDICT = 2;
@@ -122,7 +122,7 @@ public final class DowningSerializer extends FrameSerializer {
     };
   }
 
-  /** The messages of earlier releases end before such a flag. */
+  /** Reads a flag that older releases do not send. A missing flag is false. */
   private static boolean readAppended(Input input, String what) {
     return !input.end() && Fields.readBoolean(input, what);
   }
@@ -190,7 +190,7 @@ public final class DowningSerializer extends FrameSerializer {
     all.forEach(element -> one.accept(output, element));
   }
 
-  /** The list grows with the bytes that are read, so a false count allocates nothing. */
+  /** Reads a list without preallocating it, so that a corrupt count cannot exhaust the heap. */
   private static <T> List<T> readAll(Input input, Function<Input, T> one) {
     List<T> all = new ArrayList<>();
     for (long left = Fields.readCounter(input, "count"); left > 0; left--) {

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts the pauses of this node, and the cuts and expulsions that its agent or arbiter
- * learns. Safe for any thread.
+ * Logs and counts this node's pauses, and the network cuts and expulsions that its agent or arbiter reports. Thread-safe.
  */
 public final class DowningStatus implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -93,7 +92,7 @@ public final class DowningStatus implements Extension {
         true);
   }
 
-  /** The leader's process learns most expulsions twice: from its arbiter and from its agent. */
+  /** Records an expulsion once, although both the arbiter and the agent may report it. */
   synchronized void expelled(Expulsion expulsion) {
     if (announced.contains(expulsion)) {
       return;
@@ -107,7 +106,7 @@ public final class DowningStatus implements Extension {
   }
 
   /**
-   * @param links empty if this process does not lead, or knows of no cut that has lasted too long
+   * @param links describes the broken links; empty unless this process leads and a cut has outlasted {@code heal-within}
    */
   synchronized void cut(String links, boolean isStuck) {
     if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {

@@ -25,8 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ties the {@link GatedMailbox}es and {@link LocalLease}s of an actor system to the node's lease.
- * It is closed until the agent has started. Safe for any thread.
+ * Lets entities and singletons run only while the node holds its lease. The gate controls all {@link GatedMailbox}es and {@link LocalLease}s of an actor system, and is closed until the agent has started. Thread-safe.
  */
 final class Gate implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -75,7 +74,7 @@ final class Gate implements Extension {
   }
 
   /**
-   * @param onRequest has to bring about a call of {@link #answerLeases}
+   * @param onRequest must trigger a call of {@link #answerLeases}
    */
   void attach(BooleanSupplier isOpen, Runnable onRequest) {
     this.isOpen = isOpen;
@@ -119,7 +118,7 @@ final class Gate implements Extension {
     budget.onArrival();
   }
 
-  /** Whether the present pause, or the one that ended in a stop, has reached its bound. */
+  /** Returns true if too many messages have queued up since the node last ran. */
   boolean isFull() {
     return budget.isSpent();
   }
@@ -129,7 +128,7 @@ final class Gate implements Extension {
     return hasGivenUp() && !stop.isReplaced(actor);
   }
 
-  /** No further message passes, so an actor that needs one in order to stop would wait in vain. */
+  /** Stops the actor by force, because the closed gate would block any further message that it needs to stop. */
   void stopAfterThisMessage(ActorRef actor) {
     system.classicSystem().stop(actor);
   }
@@ -139,7 +138,7 @@ final class Gate implements Extension {
     return present != State.RUNNING && present != State.PAUSED;
   }
 
-  /** Whether the actor may take a message now. If not, it is woken when it may. */
+  /** Returns true if the actor may handle a message now. Otherwise it is woken when the gate opens. */
   boolean admits(ActorRef actor) {
     if (isOpen.getAsBoolean()) {
       return true;
@@ -169,12 +168,12 @@ final class Gate implements Extension {
     stop.tick(nowNanos);
     check.tick();
     if (present == State.ENDED && !stop.isUnderWay()) {
-      // The gate never opens again, so the shutdown would wait in vain for the others.
+      // The gate never opens again, so the remaining actors would block the shutdown.
       actors.stream().filter(killed::add).forEach(system.classicSystem()::stop);
     }
   }
 
-  /** An application that comes from Pekko's default would silently forget its entities. */
+  /** Warns once that the include changes the store of remembered entities, which drops those in the default store. */
   void warnOfRememberedEntities() {
     String store = "pekko.cluster.sharding.remember-entities-store";
     if (Origins.isIncluded(system.settings().config(), store)
@@ -191,7 +190,7 @@ final class Gate implements Extension {
 
   synchronized CompletionStage<Boolean> acquire(String name, Runnable onLost, Duration timeout) {
     if (names.isOfShardCoordinator(name)) {
-      // It never loses this lease, because it would shut the node's shard region down for good.
+      // A coordinator never loses its lease, because a loss would stop the shard region for good.
       return CompletableFuture.completedFuture(true);
     }
     if (refusesSingletons && names.isOfManager(name)) {
@@ -234,7 +233,7 @@ final class Gate implements Extension {
     return held.containsKey(name) && isOpen.getAsBoolean();
   }
 
-  /** A request waits until its deadline, because Pekko logs an error for each refusal. */
+  /** Grants pending requests. A request is refused only at its deadline, because Pekko logs an error for each refusal. */
   synchronized void answerLeases(boolean toSingletons, boolean toShards, long nowNanos) {
     new HashMap<>(wanted)
         .forEach(
@@ -265,7 +264,7 @@ final class Gate implements Extension {
     held.clear();
   }
 
-  /** The entities may have successors, whose state their stop messages could overwrite. */
+  /** Suppresses the entities' stop messages, whose handlers could overwrite the state of successors on other nodes. */
   void onReplaced() {
     stop.skipHandOffs();
   }

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Refuses a configuration that overrides a part of {@code pekko-raft-cluster.conf} which downing
- * needs, and names what that file changes.
+ * Rejects a configuration that overrides essential settings of {@code pekko-raft-cluster.conf}, and logs the settings that this file changes.
  */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -65,7 +64,7 @@ final class GateCheck {
         "Pekko would be slow to remove an expelled node");
   }
 
-  /** The include also overrides what stands above it, and the defaults of other libraries. */
+  /** Logs the effects of the include, because it overrides earlier settings and the defaults of other libraries. */
   static void announceInclude(ActorSystem<?> system) {
     Config config = system.settings().config();
     for (String key : hiddenDeployments(system)) {
@@ -107,7 +106,7 @@ final class GateCheck {
         .toList();
   }
 
-  /** The keys that end in two stars, and whose choice an entry with the gate replaces. */
+  /** Returns the deployment keys ending in {@code **} whose mailbox or dispatcher is overridden by a gated entry. */
   static List<String> hiddenDeployments(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
     Config config = system.settings().config();
@@ -138,7 +137,7 @@ final class GateCheck {
     return config.hasPath(GUARDIAN) ? config.getString(GUARDIAN) : "sharding";
   }
 
-  /** A path of an actor below the prefix, with a star for each further name. */
+  /** Returns the prefix as an actor path, padded with wildcards to the given depth. */
   private static ActorPath pathOf(ExtendedActorSystem system, List<String> prefix, int depth) {
     List<String> names =
         Stream.concat(prefix.stream(), Stream.generate(() -> "*")).limit(depth).toList();

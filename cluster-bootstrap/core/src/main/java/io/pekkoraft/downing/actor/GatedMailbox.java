@@ -17,7 +17,7 @@ import scala.Option;
 
 /**
  * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
- * node holds its lease. When the node gives up, Pekko's stop message overtakes the others.
+ * node holds its lease. When the node stops waiting for a lease, Pekko's stop message overtakes the queued messages.
  */
 public final class GatedMailbox
     implements MailboxType, ProducesMessageQueue<GatedMailbox.GatedQueue> {
@@ -52,18 +52,14 @@ public final class GatedMailbox
   }
 
   /**
-   * The deployment for singletons also matches their manager's unnamed child, which tells it who
-   * the oldest member is. A manager that learns this late asks the wrong node for the handover, and
-   * starts a second instance.
+   * Returns true for the child of a singleton manager that tracks the oldest node. The deployment for singletons matches this child, but it must not pause: a manager with stale information asks the wrong node for the handover, and starts a second instance.
    */
   private static boolean tracksOldestMember(ActorRef actor) {
     return LocalWork.className(actor).startsWith(ChosenMailbox.MANAGER + "$");
   }
 
   /**
-   * The deployment for entities also matches the children of a shard that run no application code.
-   * A pause would count towards the shard's deadlines, and a stop would leave a handoff unanswered.
-   * It matches the coordinator too, which has no lease and needs the gate.
+   * Returns true for Sharding's helper actors, which the deployment for entities also matches. Pausing them could make the shard time out, and stopping them would leave a handoff unanswered. The shard coordinator is excluded: it has no lease, so it needs the gate.
    */
   private static boolean servesShard(ActorRef actor) {
     String type = LocalWork.className(actor);
@@ -78,7 +74,7 @@ public final class GatedMailbox
     /** A stop message that waits in {@link #messages}. */
     private volatile @Nullable Envelope stop;
 
-    /** One that has overtaken the others, and is skipped in its own turn. */
+    /** A stop message that was delivered early, and is skipped when it reaches the head of the queue. */
     private @Nullable Envelope passed;
 
     private GatedQueue(Gate gate, ActorRef owner, MessageQueue messages) {
@@ -99,7 +95,7 @@ public final class GatedMailbox
       gate.onArrival();
     }
 
-    /** Shards and managers forward all other messages with their original senders. */
+    /** Recognizes a stop message by its sender. Shards and managers forward all other messages with the original sender. */
     private boolean sendsStopMessages(ActorRef sender) {
       if (!(sender instanceof ActorRefWithCell)) {
         return false; // Asking for the path of a temporary actor would register it.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The voters of the groups that have a member in this process. A healthy Cluster does not need
- * them, so the members are asked only while somebody calls {@link #groups}. Safe for any thread.
+ * them, so the members are queried only on calls of {@link #groups}. Thread-safe.
  */
 final class LocalVoters {
   private final Downing.Groups process;

@@ -59,7 +59,7 @@ final class LocalWork {
     return isHandOffOver && hasEntities();
   }
 
-  /** Leaves out a manager's tracker of the oldest member, which has no name. */
+  /** Returns the named children, which excludes a singleton manager's internal helper actor. */
   static List<ActorRef> namedChildren(ActorRef parent) {
     return parent instanceof ActorRefWithCell local
         ? CollectionConverters.asJavaCollection(local.children()).stream()

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the entities and singletons of a node by their stop messages, and kills those that remain
- * at a deadline. Only the agent's actor calls it, except for the mailboxes.
+ * at a deadline. Mailboxes call {@link #isReplaced} and {@link #onStopped}; all other calls come from the agent's actor.
  *
  * <p>A singleton's manager sends the stop message when it loses its lease. A shard would kill its
  * entities instead, so it is first told to hand them off.
@@ -35,10 +35,10 @@ final class OrderlyStop {
   /** Entities that get no stop message, because they may have successors. */
   private final Set<ActorRef> replaced = ConcurrentHashMap.newKeySet();
 
-  /** These tell the shards in a handoff that they have lost their leases. */
+  /** The lease-loss callbacks of the shards that are handing off. */
   private final List<Runnable> shards = new ArrayList<>();
 
-  /** Every lease that a singleton's manager has had. It gives that back for a handover. */
+  /** All leases ever granted to singleton managers. In a handover, a singleton runs on after its lease is released. */
   private final Set<String> singletons = new HashSet<>();
 
   private long deadlineNanos;
@@ -50,8 +50,8 @@ final class OrderlyStop {
   }
 
   /**
-   * @param leases what tells each holder of its loss, by the name of the lease
-   * @param actors all that have the gate; those that stop meanwhile leave this set
+   * @param leases the lease-loss callbacks by lease name
+   * @param actors a live view of the gated actors that have not stopped
    */
   void begin(Map<String, Runnable> leases, Set<ActorRef> actors, long deadlineNanos) {
     if (!isUnderWay()) {
@@ -112,12 +112,12 @@ final class OrderlyStop {
     }
   }
 
-  /** There can be millions, and the calling thread has to go on asking for a lease. */
+  /** Stops the actors on another thread. There can be millions, and the caller must keep requesting a lease. */
   private void kill(List<ActorRef> actors) {
     system.executionContext().execute(() -> actors.forEach(system.classicSystem()::stop));
   }
 
-  /** Sharding is not among our dependencies, so the message's class is taken from the shard's. */
+  /** Sends Sharding's internal handoff message by reflection, because Sharding is not a dependency. */
   private void handOff(ActorRef shard) {
     try {
       ClassLoader loader =

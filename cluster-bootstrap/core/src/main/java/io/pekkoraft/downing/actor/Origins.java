@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 
-/** Tells the application's own settings from the defaults, and from those of the include. */
+/** Determines whether a setting comes from the defaults, from {@code pekko-raft-cluster.conf}, or from the application. */
 final class Origins {
   static final String INCLUDE = "pekko-raft-cluster.conf";
   private static final String NESTED = "pekko-raft-application.conf";

@@ -31,8 +31,8 @@ import scala.Option;
 
 /** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
 final class PekkoCluster implements ClusterMembership {
-  /** The other nodes have learned of an expulsion by then. */
-  private static final Duration ALL_KNOW = Duration.ofMillis(500);
+  /** The time allowed for the other nodes to learn of an expulsion. */
+  private static final Duration SELF_DOWN_DELAY = Duration.ofMillis(500);
 
   private static final Set<MemberStatus> LEAVING =
       Set.of(MemberStatus.leaving(), MemberStatus.exiting());
@@ -97,7 +97,7 @@ final class PekkoCluster implements ClusterMembership {
     if (event instanceof ClusterEvent.MemberEvent change) {
       onMember(change, agent);
     } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {
-      // Pekko announces next that all members are removed, which must not be reported as true.
+      // Pekko next announces all nodes as removed. Resigning keeps that out of the reports.
       hadStayingMember = hasStayingMember();
       agent.resign(Expulsion.Cause.LEFT);
     } else if (event instanceof QuarantinedEvent by) {
@@ -154,7 +154,7 @@ final class PekkoCluster implements ClusterMembership {
     return isPreparedForFullShutdown;
   }
 
-  /** A quarantine is a cut that never heals. */
+  /** A quarantined node counts as permanently unreachable. */
   @Override
   public boolean reaches(ClusterNode node) {
     return !quarantined.contains(node.uid())
@@ -203,7 +203,7 @@ final class PekkoCluster implements ClusterMembership {
           system
               .scheduler()
               .scheduleOnce(
-                  ALL_KNOW, () -> cluster.down(cluster.selfAddress()), system.executionContext());
+                  SELF_DOWN_DELAY, () -> cluster.down(cluster.selfAddress()), system.executionContext());
       return;
     }
     expelledAddresses.add(node.address());
@@ -254,11 +254,9 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   /**
-   * Pekko quarantines a node only at its removal. A shard coordinator that heard the node's regions
-   * stop before then would write that to all nodes, and wait 5 s for the answer of this one.
+   * Quarantines an expelled node early; Pekko would do so only at its removal. Otherwise a shard coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s for the expelled node's reply.
    *
-   * <p>A quarantine ends the gossip that tells the node of its expulsion. So only a process with an
-   * arbiter and a direct connection to the node does this, since verdicts take such connections.
+   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. It is therefore applied only by a process that can still send the verdict: one with an arbiter and a direct connection to the node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

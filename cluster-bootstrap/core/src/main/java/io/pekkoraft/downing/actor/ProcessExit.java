@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
  * <p>Pekko's {@code exit-jvm} cannot be set for this, because it also ends a JVM that runs tests.
- * Like that setting, this waits for the actor system only until the last phase of the shutdown
- * times out. An actor can block its end, and so can Pekko's remoting while a link is cut.
+ * Like that setting, this class waits for the actor system only until the last shutdown phase times out. A blocked actor can prevent termination, and so can Pekko's remoting while a link is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -47,7 +46,7 @@ final class ProcessExit {
   }
 
   /**
-   * Whether the actor system stands for the process, and the application has not decided itself.
+   * Returns true if the actor system's lifetime is tied to the JVM's, and the application has not set {@code exit-jvm}.
    */
   static boolean isWanted(Config config) {
     return Origins.isDefault(config, SHUTDOWN + "exit-jvm")
@@ -68,7 +67,7 @@ final class ProcessExit {
         "This node is down, so the process exits with a failure when the actor system has ended."
             + " {}exit-jvm = off prevents that.",
         SHUTDOWN);
-    // A thread that is no daemon keeps the JVM from exiting with 0 first.
+    // A non-daemon thread keeps the JVM from exiting with 0 first.
     Thread exit =
         new Thread(
             () -> {

@@ -10,7 +10,7 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Leaves downing to the log. The {@link AgentActor} does the work, and starts without this class,
+ * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does the work, and starts without this class,
  * because it also runs beside the Split Brain Resolver during a rolling switch.
  */
 public final class RaftDowningProvider extends DowningProvider {
@@ -31,9 +31,7 @@ public final class RaftDowningProvider extends DowningProvider {
   }
 
   /**
-   * Shards and singletons wait for the expulsion of a removed node by their leases, and that
-   * includes the margin of a node that has left. But Sharding's replicator has to hear of the
-   * removal before the coordinator does, or its write waits for the removed node.
+   * Returns a short margin, so that Sharding's replicator learns of a removal before the shard coordinator does. Otherwise the coordinator's next write waits for the removed node. Safety needs no margin here, because shards and singletons get their leases only after the removed node is expelled.
    */
   @Override
   public FiniteDuration downRemovalMargin() {

@@ -17,15 +17,11 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node with a member in the Cluster until the nodes that shut down with it have stopped
+ * Keeps a node that hosts a Raft member in the Cluster until the nodes that shut down with it have stopped
  * their entities, and then their singletons. When all nodes are stopped at once, the quickest would
  * otherwise take the journal and the leases away from actors that are still finishing their work.
  *
- * <p>Each of the two kinds has a barrier. A node has a marker actor from the start of its shutdown
- * until its actors of that kind have stopped. It removes its own marker before it waits for those
- * of others, so no two wait for each other. The wait is part of the phase in which Pekko stops that
- * kind, whose timeout limits it. A phase of its own would replace the order that an application has
- * configured.
+ * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the start of its shutdown until those actors have stopped. It removes its own marker before it waits for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko stops those actors, and is limited by that phase's timeout. Adding a new phase would override the application's phase order.
  */
 final class ShutdownBarrier {
   /** Entities may block the default dispatcher. */
@@ -67,7 +63,8 @@ final class ShutdownBarrier {
     entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
     var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
     BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();
-    // A node that stays asks the next host for a singleton only after the former host's removal.
+    // A former singleton host must not wait if another node stays up, because that node requests
+    // the next handover only after the former host is removed.
     BooleanSupplier waits =
         () -> hasMember && !(gate.work().hasHostedSingleton() && isAnyOtherUp(Cluster.get(system)));
     new ShutdownBarrier(system, waits, SINGLETONS, stopsSingleton)
@@ -75,7 +72,7 @@ final class ShutdownBarrier {
   }
 
   /**
-   * @param percent of the phase's timeout, which would abort a shutdown with {@code recover = off}
+   * @param percent the share of the phase's timeout to wait. Reaching the timeout would abort a shutdown with {@code recover = off}
    */
   private void addTo(String phase, int percent, Runnable beforeWait) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);

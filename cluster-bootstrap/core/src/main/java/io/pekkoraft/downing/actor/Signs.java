@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Turns what the transport knows of an address into what is known of one node at that address. */
+/** Derives the liveness of a node from the connection to its address. Boot ids distinguish successive processes at one address. */
 final class Signs {
   private final ToLongFunction<String> bootIdAt;
   private final Predicate<String> refuses;
 
-  /** The start of the process that first answered at the address of each admitted node. */
+  /** The boot id of the process that first answered at the address of each admitted node. */
   private final Map<ClusterNode, Long> bootIds = new HashMap<>();
 
   /**

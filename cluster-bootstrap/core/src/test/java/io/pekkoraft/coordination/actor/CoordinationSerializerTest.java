@@ -62,7 +62,7 @@ class CoordinationSerializerTest {
   private final CoordinationSerializer serializer = new CoordinationSerializer();
 
   @Test
-  void everything_comes_back_as_it_was() {
+  void all_messages_survive_a_round_trip() {
     for (Object value : List.of(SHORT, FULL, REPLY)) {
       byte[] bytes = serializer.toBinary(value);
       assertThat(serializer.fromBinary(bytes, serializer.manifest(value))).isEqualTo(value);
@@ -72,7 +72,7 @@ class CoordinationSerializerTest {
   }
 
   @Test
-  void the_bytes_of_version_2() {
+  void the_encoding_of_version_2_is_stable() {
     assertThat(serializer.identifier()).isEqualTo(1_746_203_921);
     assertThat(serializer.manifest(SHORT)).isEqualTo("coordination");
     assertThat(hex(serializer.toBinary(SHORT)))
@@ -128,7 +128,7 @@ class CoordinationSerializerTest {
   }
 
   @Test
-  void cut_and_changed_bytes_give_the_named_exception_and_nothing_else() {
+  void truncated_or_corrupt_bytes_are_rejected_as_malformed() {
     SplittableRandom random = new SplittableRandom(1);
     for (Object value : List.of(FULL, REPLY)) {
       byte[] good = serializer.toBinary(value);
@@ -146,9 +146,8 @@ class CoordinationSerializerTest {
     }
   }
 
-  /** With a checksum that fits, as an enemy would send it. */
   @Test
-  void well_framed_nonsense_is_read_or_refused_by_the_named_exception() {
+  void corrupt_bytes_with_a_valid_checksum_are_decoded_or_rejected_as_malformed() {
     SplittableRandom random = new SplittableRandom(2);
     for (Object value : List.of(FULL, REPLY)) {
       byte[] good = serializer.toBinary(value);
@@ -172,7 +171,7 @@ class CoordinationSerializerTest {
   }
 
   @Test
-  void all_that_a_session_may_want_fits_into_a_frame_of_artery() {
+  void the_largest_ping_fits_into_an_artery_frame() {
     for (int length : new int[] {4, 30, 60, 120, 250}) {
       Holding holding = new Holding(SESSION);
       int admitted = 0;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three members with real journals over Artery: who may act under a name, and who is next. */
+/** Tests assignments, leases and failover with three members that use real logs and Artery. */
 @Tag("slow")
 class CoordinationTest {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinationTest.class);
@@ -86,7 +86,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_name_is_assigned_to_one_and_to_another_when_that_one_dies() {
+  void a_name_is_reassigned_when_its_holder_dies() {
     Place leader = processes.leader();
     List<Host> hosts = new ArrayList<>();
     for (Place process : processes.all()) {
@@ -99,7 +99,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_name_of_the_leaders_process_goes_on_when_the_leader_dies() {
+  void a_name_held_by_the_leader_is_reassigned_when_the_leader_dies() {
     Place leader = processes.leader();
     Host first = new Host(leader.session(), "x");
     await("the leader's process holds it", first::holds);
@@ -132,7 +132,7 @@ class CoordinationTest {
   }
 
   @Test
-  void names_are_spread_and_move_to_who_comes_later() {
+  void names_are_rebalanced_to_a_host_that_offers_them_later() {
     Place first = processes.leader();
     List<Host> hosts = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -182,7 +182,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_client_watches_where_a_name_acts_and_hosts_it_too() {
+  void a_client_can_watch_and_host_a_name() {
     Place client = processes.startClient("client");
     List<Optional<Session.Location>> seen = new CopyOnWriteArrayList<>();
     Runnable stop = client.session().watch("x", seen::add);
@@ -207,7 +207,7 @@ class CoordinationTest {
 
   // --- leases
 
-  /** Of a test that waits for its end; no other one must see that. */
+  /** The time to live for tests that wait for a lease to expire. */
   private static final Duration SHORT = Duration.ofSeconds(3);
 
   private static Acquired acquire(Session session, String owner, List<String> lost) {
@@ -241,7 +241,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_lease_survives_the_leader_and_not_the_silence_of_its_holder() {
+  void a_lease_survives_the_death_of_the_leader() {
     Place leader = processes.leader();
     List<Place> others =
         processes.all().stream().filter(process -> !process.equals(leader)).toList();
@@ -272,7 +272,7 @@ class CoordinationTest {
   }
 
   @Test
-  void without_a_majority_everything_ends_by_its_deadline() {
+  void without_a_majority_leases_expire_and_requests_time_out() {
     Session a = processes.get("a").session();
     List<String> lost = new CopyOnWriteArrayList<>();
     Acquired granted = acquire(a, "one", SHORT, lost);
@@ -304,7 +304,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_name_that_cannot_be_is_refused_with_the_reason() {
+  void an_invalid_name_is_rejected_with_the_reason() {
     Session a = processes.get("a").session();
     assertThatThrownBy(() -> new Host(a, "a b")).hasMessageContaining("'!' to '~'");
     Acquired unknown = join(a.acquire("a b", "one", LONG, LONG, reason -> {}));

@@ -4,7 +4,7 @@ import io.pekkoraft.session.Session;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Offers a name; remembers what it was told, and does what it is asked to. */
+/** Offers a name, records the session's callbacks, and hands the name over on request. */
 final class Host implements Session.Offer {
   final Session session;
   final String name;
@@ -35,7 +35,7 @@ final class Host implements Session.Offer {
   public void handOver(long held) {
     token = 0;
     session.released(name, held);
-    told.add("hand over " + held); // Last: who awaits it relies on all of it.
+    told.add("hand over " + held); // Last, so that a waiting test sees the release.
   }
 
   @Override

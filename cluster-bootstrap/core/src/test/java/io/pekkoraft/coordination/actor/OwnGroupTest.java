@@ -7,7 +7,7 @@ import io.pekkoraft.coordination.SessionId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which coordinators a session believes, if its own member is in epoch 5 and knows only b. */
+/** Tests which coordinators a session trusts when the local member is in epoch 5 and knows only member b. */
 class OwnGroupTest {
   private final OwnGroup own = new OwnGroup(() -> 5, "b"::equals);
 
@@ -20,23 +20,23 @@ class OwnGroupTest {
   }
 
   @Test
-  void the_leftover_of_another_restore_is_not_believed() {
+  void an_unknown_coordinator_of_another_epoch_is_not_trusted() {
     assertThat(own.mayHaveSent(reply("a", 4))).isFalse();
   }
 
   @Test
-  void a_new_member_is_believed_before_the_own_log_has_it() {
+  void a_new_member_is_trusted_before_the_local_log_lists_it() {
     assertThat(own.mayHaveSent(reply("a", 5))).isTrue();
   }
 
   @Test
-  void a_member_of_an_earlier_release_is_believed_whatever_its_counter_is() {
+  void a_member_of_an_earlier_release_is_trusted_regardless_of_its_counter() {
     assertThat(own.mayHaveSent(reply("b", 0))).isTrue();
     assertThat(own.mayHaveSent(reply("b", 3))).isTrue();
   }
 
   @Test
-  void a_process_that_knows_no_epoch_believes_everybody() {
+  void a_process_without_an_epoch_trusts_every_coordinator() {
     assertThat(OwnGroup.UNKNOWN.mayHaveSent(reply("a", 4))).isTrue();
   }
 }

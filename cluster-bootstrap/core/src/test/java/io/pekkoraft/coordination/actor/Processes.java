@@ -28,8 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members a, b and c of a coordination group, and clients, each with an actor system of its own
- * that talks over Artery; members have real journals.
+ * Runs the members a, b and c of a coordination group, and optional clients. Each has its own actor system and uses Artery. The members keep their logs on disk.
  */
 final class Processes implements AutoCloseable {
 
@@ -160,7 +159,7 @@ final class Processes implements AutoCloseable {
     return found.get(0);
   }
 
-  /** Ends a process without a word. */
+  /** Terminates a process without a coordinated shutdown. */
   void kill(Place process) {
     running.remove(process.id());
     process.system().terminate();
@@ -169,7 +168,7 @@ final class Processes implements AutoCloseable {
   @Override
   public void close() {
     started.forEach(ActorSystem::terminate);
-    // Those that were killed too: the directory is deleted after this.
+    // Wait for killed systems too, because the directory is deleted next.
     started.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
   }
 

@@ -48,7 +48,7 @@ class GateTest {
   private final Gate gate = Gate.of(kit.system());
   private volatile boolean open;
 
-  /** Dequeuing, and the look that follows it, after which the dispatcher leaves the actor idle. */
+  /** Counts two checks of the gate, in dequeue and hasMessages, after which the dispatcher leaves the actor idle. */
   private final CountDownLatch refusals = new CountDownLatch(2);
 
   private static final class Stashing extends AbstractActorWithStash {
@@ -101,7 +101,7 @@ class GateTest {
     return child(region, "a%2Fb", parent);
   }
 
-  /** Leaves no time for stop messages. */
+  /** Stops the node's work without allowing time for stop messages. */
   private void giveUp() {
     gate.stopWork(0);
     gate.update(State.STOPPED, System.nanoTime());
@@ -141,7 +141,7 @@ class GateTest {
     assertThat(queue.dequeue().message()).isEqualTo("second");
   }
 
-  /** A mailbox for a child of the parent, which no dispatcher reads. */
+  /** Creates a gated queue for a new child of the parent. No dispatcher reads the queue. */
   private MessageQueue queueBelow(ActorRef parent) {
     var classic = kit.system().classicSystem();
     ActorRef owner = child(parent, "entity", Props.empty());
@@ -265,7 +265,7 @@ class GateTest {
   }
 
   @Test
-  void an_exiting_node_starts_only_those_singletons_that_have_asked_before() {
+  void an_exiting_node_grants_only_singleton_leases_that_were_already_requested() {
     LeasePaths names = new LeasePaths(kit.system());
     var manager = kit.spawn(Behaviors.empty());
     var early = gate.acquire(names.ofManager(manager.path()), () -> {}, Duration.ofHours(1));
@@ -300,7 +300,7 @@ class GateTest {
   }
 
   @Test
-  void an_entity_with_the_name_of_an_actor_of_sharding_has_the_gate() {
+  void an_entity_named_like_an_internal_sharding_actor_is_gated() {
     ActorRef entity = child(shard(), "RememberEntitiesStore", Props.empty().withMailbox(MAILBOX));
     giveUp();
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
@@ -321,7 +321,7 @@ class GateTest {
   }
 
   @Test
-  void a_local_lease_waits_for_that_of_the_node_until_its_deadline_and_is_lost_once() {
+  void a_local_lease_waits_for_the_node_lease_until_its_deadline_and_reports_a_loss_once() {
     AtomicInteger losses = new AtomicInteger();
     var patient = gate.acquire("a", losses::incrementAndGet, Duration.ofHours(1));
     var hasty = gate.acquire("b", losses::incrementAndGet, Duration.ZERO);

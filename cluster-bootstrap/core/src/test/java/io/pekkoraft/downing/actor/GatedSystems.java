@@ -84,7 +84,7 @@ final class GatedSystems implements AutoCloseable {
       own-mailbox.mailbox-type = "io.pekkoraft.downing.actor.GatedSystems$OwnMailbox"
       """;
 
-  /** The application's choice, which marks each question that it has held. */
+  /** A custom mailbox that prefixes requests with "+", so that a test can see that it was used. */
   public static final class OwnMailbox implements MailboxType {
     public OwnMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config) {}
 
@@ -177,7 +177,7 @@ final class GatedSystems implements AutoCloseable {
     return directory.resolve("n" + node);
   }
 
-  /** Its timer keeps it busy on a node that is cut off, where no other message would reach it. */
+  /** Returns an actor that records where it runs. A timer keeps it active even on a node that is cut off. */
   private Behavior<String> recording(String name, int node) {
     return Behaviors.withTimers(
         timers -> {
@@ -281,7 +281,7 @@ final class GatedSystems implements AutoCloseable {
         });
   }
 
-  /** Sends nothing, so the entities have to be remembered. */
+  /** Waits until all actors run. It sends no messages, so only remembered entities restart. */
   void untilAllRun() {
     until("all actors run", () -> nodeOfInstance.size() == ENTITIES.size() + 2);
   }

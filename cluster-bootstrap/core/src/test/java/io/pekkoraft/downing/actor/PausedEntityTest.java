@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class PausedEntityTest {
   @Test
-  void a_pause_breaks_none_of_pekkos_promises() {
+  void a_pause_preserves_pekkos_guarantees() {
     RandomPauses.check(
         (cluster, name, behavior, props) ->
             cluster.on("a", system -> start(system, name, behavior, props)));

@@ -23,7 +23,7 @@ class ProcessExitIT {
     assertThat(ended.exitCode()).as(ended.output()).isEqualTo(255);
   }
 
-  /** Is downed while one of its actors blocks for good. */
+  /** A process that is downed while one of its actors blocks forever. */
   static final class StuckNode {
     private StuckNode() {}
 

@@ -27,7 +27,7 @@ import scala.concurrent.ExecutionContext;
 class RemovalOrderIT {
   private static final AtomicBoolean WAS_LATE = new AtomicBoolean();
 
-  /** A write that waits for the removed node would never end. */
+  /** With these settings, a write that waits for the removed node makes the test time out. */
   private static final String SETTINGS =
       INCLUDE
           + """
@@ -40,7 +40,7 @@ class RemovalOrderIT {
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;
 
-  /** Delays the news of a removal, as a thread does that loses its core while it publishes it. */
+  /** Delays MemberRemoved events, as if the publishing thread had been descheduled. */
   public static final class LateMailbox implements MailboxType {
     public LateMailbox(ActorSystem.Settings settings, Config config) {}
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Choices that an application makes in its code, where no check of its configuration sees them. */
+/** Tests settings that an application makes in code, which the configuration check cannot see. */
 @Tag("slow")
 @Tag("downing")
 @Tag("pekko-internals")
@@ -103,7 +103,7 @@ class SettingsFromCodeIT {
   }
 
   @Test
-  void each_choice_that_escapes_the_gate_or_the_lease_is_named_and_no_other() {
+  void only_settings_that_bypass_the_gate_or_the_lease_cause_warnings() {
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     ClusterSingletonManagerSettings renamed =
         ClusterSingletonManagerSettings.create(system).withSingletonName("job");

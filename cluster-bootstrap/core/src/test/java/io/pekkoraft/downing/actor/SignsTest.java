@@ -7,7 +7,7 @@ import io.pekkoraft.downing.ClusterNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The transport remembers the refusal of an address until it has reached a process there again. */
+/** Uses a fake transport that, like the real one, reports a refused connection until it connects again. */
 class SignsTest {
   private final ClusterNode first = new ClusterNode("a", 1);
   private final ClusterNode restarted = new ClusterNode("a", 2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The log can keep a minority of the Cluster, but Sharding's coordinator writes its state only to
+ * Downing can leave only a minority of the Cluster running, but Sharding's coordinator writes its state only to
  * the oldest nodes: by default a majority and three more.
  */
 @Tag("downing")
@@ -32,14 +32,14 @@ class SurvivingMinorityIT {
   private static final int[] OLDEST = {3, 4, 0};
   private static final int NODES = OLDEST.length + 2;
 
-  /** With these, a write leaves out two of five nodes, as Pekko's defaults do with eleven. */
+  /** These settings make a write skip two of five nodes, as Pekko's defaults skip two of eleven. */
   private static final String SMALL_CLUSTER =
       """
       pekko.cluster.sharding.coordinator-state.write-majority-plus = 0
       pekko.cluster.sharding.distributed-data.majority-min-cap = 0
       """;
 
-  /** The first two lines stand for a cut that comes before the state is gossiped. */
+  /** The first two settings simulate a cut that happens before the state is gossiped. */
   private static final String SETTINGS =
       SMALL_CLUSTER
           + INCLUDE

@@ -19,11 +19,11 @@ class WitnessCutIT {
 
   @Test
   @Tag("extended")
-  void a_cut_between_the_full_members_does_not_cost_the_only_one_that_can_lead() {
+  void a_cut_between_the_full_members_does_not_expel_the_only_electable_one() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       String settings =
           INCLUDE + nodes.members(0, 1, 2).replace("id = n2,", "id = n2, witness = true,");
-      // Node 1 joins the Cluster last, so a tie goes against it.
+      // Node 1 joins last, so it would be expelled in a tie.
       nodes.start(0, 0, settings);
       nodes.start(2, 0, settings);
       nodes.start(1, 0, settings + "pekko.cluster.seed-nodes = []");

@@ -46,7 +46,7 @@ import scala.Option;
 class ChosenPropsIT {
   private static final List<String> OWNERS = new CopyOnWriteArrayList<>();
 
-  /** Notes the names of the actors that get it. */
+  /** A mailbox that records the names of the actors that use it. */
   public static final class OwnMailbox implements MailboxType {
     public OwnMailbox(ActorSystem.Settings settings, Config config) {}
 
@@ -106,7 +106,7 @@ class ChosenPropsIT {
     return handled.get(0);
   }
 
-  /** The store and the classic entity need deques, which the typed entities' mailbox is not. */
+  /** The remember-entities store and the classic entity need a deque, which the typed entities' mailbox lacks. */
   @Test
   void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
     ActorRef region =
@@ -125,7 +125,7 @@ class ChosenPropsIT {
   }
 
   @Test
-  void only_the_entities_of_a_shard_get_their_mailbox() {
+  void a_custom_mailbox_applies_to_entities_but_not_to_other_children_of_the_shard() {
     handledBy("own", MailboxSelector.fromConfig("own"));
 
     nodes

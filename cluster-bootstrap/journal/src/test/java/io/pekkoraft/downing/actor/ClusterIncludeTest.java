@@ -37,7 +37,7 @@ class ClusterIncludeTest {
   }
 
   @Test
-  void only_the_settings_that_the_application_has_left_to_the_include_are_named() {
+  void included_settings_are_listed_unless_the_application_overrides_them() {
     String store = "pekko.cluster.sharding.remember-entities-store = ";
     assertThat(Origins.included(load(INCLUDE))).contains(store + "eventsourced");
     assertThat(Origins.included(load(INCLUDE + store + "eventsourced")))
@@ -46,7 +46,7 @@ class ClusterIncludeTest {
   }
 
   @Test
-  void a_logger_that_the_include_has_replaced_is_named() {
+  void a_logger_setting_that_the_include_overrides_is_listed() {
     assertThat(Origins.included(load("pekko.loggers = [mine]\n" + INCLUDE)))
         .contains("pekko.loggers = [io.pekkoraft.cluster.RemotingLogger]");
   }
@@ -58,7 +58,7 @@ class ClusterIncludeTest {
     "'\"/workers/**\".dispatcher = mine', ''",
     "'{ \"/sharding/**\".dispatcher = mine, \"/sharding/*/*/*\".dispatcher = mine }', ''"
   })
-  void a_deployment_that_the_gate_hides_is_named(String entry, String hidden) {
+  void a_deployment_that_the_gate_overrides_is_listed(String entry, String hidden) {
     String deployment = "pekko.actor.deployment" + (entry.startsWith("{") ? " " : ".") + entry;
     ActorTestKit kit =
         ActorTestKit.create(
@@ -82,19 +82,19 @@ class ClusterIncludeTest {
     "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off, false",
     "pekko.jvm-shutdown-hooks = off, false"
   })
-  void a_downed_process_exits_unless_the_application_has_decided(String setting, boolean exits) {
+  void a_downed_process_exits_unless_the_shutdown_settings_prevent_it(String setting, boolean exits) {
     assertThat(ProcessExit.isWanted(load(INCLUDE + setting))).isEqualTo(exits);
   }
 
   @ParameterizedTest
   @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
-  void a_member_of_0_3_0_is_taken_to_have_the_same_settings(String setting, long seconds) {
+  void a_member_of_0_3_0_is_assumed_to_have_the_same_configuration(String setting, long seconds) {
     DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
     assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);
   }
 
   @Test
-  void the_settings_of_the_resolver_are_named_once_the_log_decides() {
+  void resolver_settings_are_listed_as_unused_only_with_the_raft_downing_provider() {
     String margin = "pekko.cluster.down-removal-margin";
     String chosen = INCLUDE + margin + " = 1 m\n";
     assertThat(GateCheck.unusedResolverSettings(load(chosen))).containsExactly(margin);

@@ -51,7 +51,7 @@ class DowningIT {
   @Tag("pekko-internals")
   void an_isolated_node_stops_its_work_is_expelled_and_the_others_take_over() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // Pekko's own detector never gives up here, so only the expulsion can end the wait.
+      // Pekko's failure detector never fires here, so only the expulsion can remove the node.
       nodes.startAll(3, INCLUDE + "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1h");
       nodes.untilIs(State.RUNNING, 0, 1, 2);
 
@@ -106,13 +106,12 @@ class DowningIT {
   }
 
   /**
-   * Pekko's manager gives its lease back when a handover begins, while the singleton runs on. A
-   * manager that never had the node's lease would not start its singleton again.
+   * Pekko's manager releases its lease when a handover begins, while the singleton still runs. A singleton configured without the lease must keep running, because its manager would not restart it.
    */
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void a_node_that_gives_up_stops_a_singleton_in_a_handover_but_none_without_its_lease() {
+  void stopping_work_stops_a_singleton_in_a_handover_but_not_one_that_uses_no_lease() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0));
       ActorSystem<?> system = nodes.get(0);
@@ -151,7 +150,7 @@ class DowningIT {
   @Tag("pekko-internals")
   void a_node_that_shuts_down_alone_waits_neither_for_others_nor_for_its_shard_coordinators() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // Without direct connections, only its resignation can end the long removal margin.
+      // Without direct connections, only the node's resignation can end the long removal margin.
       nodes.startAll(
           3,
           INCLUDE
@@ -274,7 +273,7 @@ class DowningIT {
   @Test
   @Tag("extended")
   @Tag("pekko-internals")
-  void a_partial_cut_and_a_quarantine_cost_one_node_each_and_no_voter() {
+  void a_partial_cut_and_a_quarantine_each_expel_one_non_voter() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(5, INCLUDE + "pekko-raft.lane.enabled = on");
       nodes.untilIs(State.RUNNING, 0, 1, 2, 3, 4);
@@ -310,8 +309,7 @@ class DowningIT {
   }
 
   /**
-   * Without direct connections, an early quarantine would keep the news from it. Pekko's own comes
-   * with the removal, and the node ends by itself if that has overtaken the news.
+   * Without direct connections, an early quarantine would keep the node from learning of its expulsion. Pekko quarantines the node at its removal. If the node has not been told by then, it terminates by itself.
    */
   @Test
   @Tag("extended")
@@ -343,7 +341,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void the_work_of_a_node_that_an_operator_downs_moves_only_after_its_lease() {
+  void the_work_of_a_manually_downed_node_moves_only_after_its_lease_expires() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       // The direct connections are not cut, so the node goes on renewing its lease.
       nodes.startAll(3, INCLUDE + "pekko-raft { lane.enabled = on, downing.heal-within = 1h }");

@@ -92,7 +92,7 @@ class FullStopIT {
   }
 
   @Test
-  void a_former_host_does_not_wait_for_a_successor_whose_handover_waits_for_its_removal() {
+  void two_successive_singleton_hosts_shut_down_without_a_deadlock() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       String endless =
           EXITING + " = 1 h\npekko.cluster.singleton.min-number-of-hand-over-retries = 3600";
