@@ -373,7 +373,7 @@ public final class Grants {
   /** Returns the command that assigns an available name, or null if no session wants it. */
   private @Nullable TableCommand next(
       String name, long expectedToken, NameDistribution spread, long nowNanos) {
-    KnownSession host = spread.poorestOffering(name);
+    KnownSession host = spread.leastLoadedOffering(name);
     if (host != null) {
       spread.count(host.id, 1);
       return new Assign(name, expectedToken, host.id, "", 0);

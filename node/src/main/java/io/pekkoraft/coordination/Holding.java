@@ -9,7 +9,7 @@ import io.pekkoraft.coordination.HoldingEvent.Located;
 import io.pekkoraft.coordination.HoldingEvent.Lost;
 import io.pekkoraft.coordination.HoldingEvent.Refused;
 import io.pekkoraft.coordination.HoldingEvent.Resumed;
-import io.pekkoraft.coordination.Needs.Asked;
+import io.pekkoraft.coordination.SessionRequests.Asked;
 import io.pekkoraft.coordination.Pong.Held;
 import io.pekkoraft.coordination.Pong.Refusal;
 import io.pekkoraft.coordination.Wishes.Acquisition;
@@ -38,7 +38,7 @@ public final class Holding {
   private static final int SILENT_LEASES = 20;
 
   private volatile SessionId id;
-  private final Needs needs;
+  private final SessionRequests requests;
   private final Set<Grant> handOversAsked = new HashSet<>();
   private final Map<String, Instance> located = new HashMap<>();
 
@@ -63,7 +63,7 @@ public final class Holding {
    */
   public Holding(SessionId id, List<Long> endedBootIds) {
     this.id = id;
-    this.needs = new Needs(id, endedBootIds);
+    this.requests = new SessionRequests(id, endedBootIds);
   }
 
   public SessionId id() {
@@ -87,12 +87,12 @@ public final class Holding {
    * @throws IllegalArgumentException if the name is invalid
    */
   public void offer(String name) {
-    needs.offer(name);
+    requests.offer(name);
   }
 
   /** Withdraws an offer. If the name is held, the caller must stop its instance and release it. */
   public void withdraw(String name) {
-    needs.withdraw(name);
+    requests.withdraw(name);
   }
 
   /**
@@ -100,11 +100,11 @@ public final class Holding {
    * @throws IllegalArgumentException if the name is invalid
    */
   public void watch(String name) {
-    needs.watch(name);
+    requests.watch(name);
   }
 
   public void unwatch(String name) {
-    needs.unwatch(name);
+    requests.unwatch(name);
     located.remove(name);
     newestLocated.remove(name);
   }
@@ -121,9 +121,9 @@ public final class Holding {
       return;
     }
     if (path.isEmpty()) {
-      needs.notActing(name);
+      requests.notActing(name);
     } else {
-      needs.acting(new Instance(name, token, path));
+      requests.acting(new Instance(name, token, path));
     }
   }
 
@@ -140,13 +140,13 @@ public final class Holding {
     if (lease != null && lease.owner().equals(owner) && lease.isValid(nowNanos)) {
       return lease.token();
     }
-    needs.acquire(asked, nowNanos);
+    requests.acquire(asked, nowNanos);
     return null;
   }
 
   /** Cancels a lease request. A grant that still arrives is released. */
   public void forget(String name) {
-    needs.forget(name);
+    requests.forget(name);
   }
 
   /**
@@ -155,8 +155,8 @@ public final class Holding {
   public void released(String name, long token) {
     Lease lease = held.get(name);
     if (lease != null && lease.token() == token) {
-      needs.release(name, token);
-      needs.notActing(name);
+      requests.release(name, token);
+      requests.notActing(name);
       Map<String, Lease> rest = new HashMap<>(held);
       rest.remove(name);
       held = rest;
@@ -165,12 +165,12 @@ public final class Holding {
 
   /** Withdraws all offers. The users of held names must still stop and release them. */
   public void leave() {
-    needs.leave();
+    requests.leave();
   }
 
   /** Sets the version of the application. Must be called before the first ping. */
   public void appVersion(String version) {
-    needs.appVersion(version);
+    requests.appVersion(version);
   }
 
   /** Drops all leases, so that {@link #holds} returns false. */
@@ -190,14 +190,14 @@ public final class Holding {
     long sent = last != null && nowNanos - last <= 0 ? last + 1 : nowNanos;
     lastSentNanos = sent;
     Pong known = newest;
-    boolean isKnown = !complete && known != null && known.knownRevision() == needs.revision();
-    return new Ping(id, sent, needs.revision(), isKnown ? null : needs.wishes());
+    boolean isKnown = !complete && known != null && known.knownRevision() == requests.revision();
+    return new Ping(id, sent, requests.revision(), isKnown ? null : requests.wishes());
   }
 
   /** Returns true if the leader has not acknowledged the latest revision of this session's requests. */
   public boolean hasNews() {
     Pong known = newest;
-    return known == null || known.knownRevision() != needs.revision();
+    return known == null || known.knownRevision() != requests.revision();
   }
 
   /**
@@ -221,13 +221,13 @@ public final class Holding {
     Set<Grant> grants = new HashSet<>();
     for (Held one : pong.held()) {
       if (isRecovered && !holds(one.name(), one.token(), nowNanos)) {
-        needs.release(one.name(), one.token());
+        requests.release(one.name(), one.token());
       } else {
         listed.put(one.name(), one);
       }
       grants.add(new Grant(one.name(), one.token()));
     }
-    needs.keepReleased(grants);
+    requests.keepReleased(grants);
     Map<String, Lease> next = new HashMap<>();
     for (Lease lease : new TreeMap<>(held).values()) {
       Held still = listed.get(lease.name());
@@ -291,14 +291,14 @@ public final class Holding {
     held = Map.of();
     handOversAsked.clear();
     newestLocated.clear();
-    needs.keepReleased(Set.of());
+    requests.keepReleased(Set.of());
     newest = null;
     id = new SessionId(id.name(), id.life() == -1 ? 1 : id.life() + 1);
     return events;
   }
 
   private void lost(Lease lease, List<HoldingEvent> events) {
-    needs.notActing(lease.name());
+    requests.notActing(lease.name());
     events.add(
         lease.chained()
             ? new Lost(lease.name(), lease.token())
@@ -307,7 +307,7 @@ public final class Holding {
 
   /** Returns the lease for a grant in the pong, or null if this session must not use the grant. */
   private @Nullable Lease lease(Held one, Pong pong, long nowNanos, List<HoldingEvent> events) {
-    if (needs.hasReleased(one.name(), one.token())) {
+    if (requests.hasReleased(one.name(), one.token())) {
       return null;
     }
     boolean chained = one.validNanos() == 0;
@@ -333,8 +333,8 @@ public final class Holding {
   }
 
   private @Nullable Lease assigned(Lease fresh, List<HoldingEvent> events) {
-    if (!needs.offers(fresh.name())) {
-      needs.release(fresh.name(), fresh.token()); // it was withdrawn meanwhile
+    if (!requests.offers(fresh.name())) {
+      requests.release(fresh.name(), fresh.token()); // it was withdrawn meanwhile
       return null;
     }
     events.add(new Assigned(fresh.name(), fresh.token()));
@@ -342,15 +342,15 @@ public final class Holding {
   }
 
   private @Nullable Lease granted(Lease fresh, long nowNanos, List<HoldingEvent> events) {
-    Asked asked = needs.asked(fresh.name());
+    Asked asked = requests.asked(fresh.name());
     if (asked == null || !asked.acquisition().owner().equals(fresh.owner())) {
-      needs.release(fresh.name(), fresh.token()); // The request was cancelled.
+      requests.release(fresh.name(), fresh.token()); // The request was cancelled.
       return null;
     }
     if (!fresh.isValid(nowNanos)) {
       return null; // Already expired, but the next pong may arrive in time.
     }
-    needs.forget(fresh.name());
+    requests.forget(fresh.name());
     events.add(new Granted(fresh.name(), fresh.owner(), fresh.token()));
     return fresh;
   }
@@ -366,10 +366,10 @@ public final class Holding {
 
   private void refusals(Pong pong, List<HoldingEvent> events) {
     for (Refusal refusal : pong.refused()) {
-      Asked asked = needs.asked(refusal.name());
+      Asked asked = requests.asked(refusal.name());
       // Ignore a refusal that answers a ping from before this request.
       if (asked != null && pong.echoNanos() - asked.sinceNanos() >= 0) {
-        needs.forget(refusal.name());
+        requests.forget(refusal.name());
         events.add(new Refused(refusal.name(), asked.acquisition().owner(), refusal.heldBy()));
       }
     }
@@ -377,7 +377,7 @@ public final class Holding {
 
   private void locate(Pong pong, List<HoldingEvent> events) {
     for (Instance instance : pong.instances()) {
-      if (needs.watches(instance.name()) && !isStale(instance)) {
+      if (requests.watches(instance.name()) && !isStale(instance)) {
         if (!instance.path().isEmpty()) {
           newestLocated.put(instance.name(), instance.token());
         }
@@ -413,7 +413,7 @@ public final class Holding {
         } else {
           // Unlike a chained lease, a lease with a time to live never resumes after it expires.
           next.remove(lease.name());
-          needs.release(lease.name(), lease.token());
+          requests.release(lease.name(), lease.token());
           events.add(
               new LeaseLost(
                   lease.name(),
@@ -461,15 +461,15 @@ public final class Holding {
     Pong known = newest;
     return known != null
         && known.echoNanos() - sinceNanos >= 0
-        && known.knownRevision() == needs.revision()
+        && known.knownRevision() == requests.revision()
         && !held.containsKey(name)
-        && !needs.hasReleased(name)
+        && !requests.hasReleased(name)
         && !known.undecided().contains(name);
   }
 
   /** Returns true if no name is assigned to this session and the leader has confirmed all releases. */
   public boolean hasHandedOverAll() {
-    return assigned().isEmpty() && !needs.hasReleasedAny();
+    return assigned().isEmpty() && !requests.hasReleasedAny();
   }
 
   /** Returns the last known instance of a watched name, or null if there is none. */

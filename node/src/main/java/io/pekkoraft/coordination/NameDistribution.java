@@ -41,7 +41,7 @@ final class NameDistribution {
   /**
    * Returns the least loaded session that offers the name, or null if there is none. Sessions with the latest application version come first, because a rolling update will not stop them.
    */
-  @Nullable KnownSession poorestOffering(String name) {
+  @Nullable KnownSession leastLoadedOffering(String name) {
     KnownSession leastLoaded = null;
     for (KnownSession session : receivers) {
       if (session.offers(name) && (leastLoaded == null || isBetterHost(session, leastLoaded))) {
@@ -63,7 +63,7 @@ final class NameDistribution {
   }
 
   /** Returns a name to move from the most loaded session, or null if no move improves the balance. */
-  @Nullable TableEntry tooMany(TableView view, Predicate<TableEntry> movable) {
+  @Nullable TableEntry nextToMove(TableView view, Predicate<TableEntry> movable) {
     TableEntry best = null;
     int most = 0;
     for (KnownSession source : receivers) {
@@ -83,7 +83,7 @@ final class NameDistribution {
       KnownSession source, TableView view, Predicate<TableEntry> movable) {
     for (TableEntry entry : view.heldBy(source.id)) {
       if (entry.isChained() && movable.test(entry)) {
-        KnownSession leastLoaded = poorestOffering(entry.name());
+        KnownSession leastLoaded = leastLoadedOffering(entry.name());
         if (leastLoaded != null
             && of(leastLoaded.id) + 2 <= of(source.id)
             && !hasMixedVersions(entry.name(), source)) {

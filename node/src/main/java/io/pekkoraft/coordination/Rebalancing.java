@@ -43,7 +43,7 @@ final class Rebalancing {
               return entry == null || entry.token() != move.getValue().token();
             });
     TableEntry entry =
-        spread.tooMany(
+        spread.nextToMove(
             view, held -> !asked.containsKey(held.name()) && !decisions.isDeciding(held.name()));
     if (entry == null) {
       unevenSinceNanos = null;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it arrives. It is still useful, because the gate stays open for a while after the end, and all waits count from the end.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
- *       Bars}). Until then the bar may be lifted.
+ *       BarredNodes}). Until then the bar may be lifted.
  *   <li>A proposal is appended in this term or never, so a later leader sees it before it grants.
  * </ul>
  *
@@ -55,11 +55,11 @@ public final class Arbiter {
 
   private final DowningTimes times;
   private final ArbiterPort port;
-  private final Attendance attendance;
+  private final ReportTracker tracker;
   private final BrokenLinks cuts;
   private final StoppedNodes stopped;
   private final Evidence evidence;
-  private final Bars barred;
+  private final BarredNodes barred;
   private final Map<String, Proposed> pending = new LinkedHashMap<>();
   private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> otherEpochSinceNanos = new HashMap<>();
@@ -72,13 +72,13 @@ public final class Arbiter {
   public Arbiter(DowningTimes times, ArbiterPort port) {
     this.times = times;
     this.port = port;
-    attendance = new Attendance(times);
+    tracker = new ReportTracker(times);
     cuts = new BrokenLinks(times.healWithinNanos(), times.electionNanos());
     stopped =
         new StoppedNodes(
             Math.max(times.healWithinNanos(), times.electionNanos() + times.longWaitNanos()));
-    evidence = new Evidence(times, port, attendance);
-    barred = new Bars(times);
+    evidence = new Evidence(times, port, tracker);
+    barred = new BarredNodes(times);
     roster = new Roster(port.table());
   }
 
@@ -93,7 +93,7 @@ public final class Arbiter {
       return null;
     }
     ClusterNode node = report.node();
-    attendance.hear(report, roster, nowNanos);
+    tracker.hear(report, roster, nowNanos);
     if (isOfOtherEpoch(report)) {
       onOtherEpoch(node, nowNanos);
     }
@@ -122,18 +122,18 @@ public final class Arbiter {
         leaseNanos,
         refusal,
         roster.expulsionsAmong(report.mentioned()),
-        !attendance.hasHeardOlder(
+        !tracker.hasHeardOlder(
             node -> !roster.isExpelled(node) && port.hasMember(node.address())),
         barred.has(report.node()),
-        attendance.withHandOff(HandOff.OVERDUE).stream().anyMatch(roster::isAdmitted),
+        tracker.withHandOff(HandOff.OVERDUE).stream().anyMatch(roster::isAdmitted),
         report.departed().stream()
-            .filter(node -> attendance.withHandOff(HandOff.COMPLETE).contains(node))
+            .filter(node -> tracker.withHandOff(HandOff.COMPLETE).contains(node))
             .map(ClusterNode::uid)
             .toList());
   }
 
   /**
-   * Bars a node of another epoch, so that new nodes that joined its Cluster can down it. An unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and healthy nodes report to it during their own group's elections.
+   * BarredNodes a node of another epoch, so that new nodes that joined its Cluster can down it. An unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and healthy nodes report to it during their own group's elections.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -177,8 +177,8 @@ public final class Arbiter {
     }
     pending.values().removeIf(one -> roster.hasSettled(one.command()));
     barred.forgetExpelled(roster);
-    attendance.forgetSilentExcept(roster::isAdmitted, nowNanos);
-    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
+    tracker.forgetSilentExcept(roster::isAdmitted, nowNanos);
+    Map<ClusterNode, Report> recent = tracker.recent(nowNanos);
     otherEpochSinceNanos.keySet().retainAll(recent.keySet());
 
     if (!roster.belongsTo(epoch)) {
@@ -228,7 +228,7 @@ public final class Arbiter {
       pending.clear();
     }
     if (before != present || nowNanos - provenNanos > times.gapNanos()) {
-      attendance.restart(nowNanos);
+      tracker.restart(nowNanos);
       stopped.clear();
       evidence.clear();
       foreignSinceNanos.clear();
@@ -326,7 +326,7 @@ public final class Arbiter {
         evidence.dead(roster, recent, node -> canSpare(node, recent), nowNanos);
     List<ClusterNode> silent =
         roster.admitted().stream()
-            .filter(node -> dead.contains(node) || attendance.isSilent(node, nowNanos))
+            .filter(node -> dead.contains(node) || tracker.isSilent(node, nowNanos))
             .toList();
     for (ClusterNode node : logDecides ? silent : unknownTo(holders, silent)) {
       bar(node, Cause.SILENT, nowNanos);
@@ -346,7 +346,7 @@ public final class Arbiter {
   }
 
   /**
-   * Bars nodes outside the served Cluster. They must restart, because a node can join only once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
+   * BarredNodes nodes outside the served Cluster. They must restart, because a node can join only once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
    */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
     Set<ClusterNode> foreign =
@@ -413,7 +413,7 @@ public final class Arbiter {
    * Returns true if the node is running and a group would lose its majority without it. Such a node is never barred or expelled. The exceptions are a node that has resigned, which ends anyway, and a node of another epoch, whose member this epoch cannot use.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
-    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
+    Map<ClusterNode, Report> recent = tracker.recent(nowNanos);
     if (barred.hasResigned(node)
         || otherEpochSinceNanos.containsKey(node)
         || !evidence.runs(node, roster, recent)) {
@@ -429,8 +429,8 @@ public final class Arbiter {
 
   private void forgetOldExpulsions(long nowNanos) {
     List<Expulsion> all = roster.expulsions();
-    if (all.size() > KEPT_EXPULSIONS && attendance.isComplete(nowNanos)) {
-      Set<Long> mentioned = attendance.mentioned();
+    if (all.size() > KEPT_EXPULSIONS && tracker.isComplete(nowNanos)) {
+      Set<Long> mentioned = tracker.mentioned();
       for (Expulsion old : all.subList(0, all.size() - KEPT_EXPULSIONS)) {
         if (!mentioned.contains(old.node().uid())) {
           decide(roster.forget(old.node()), nowNanos);

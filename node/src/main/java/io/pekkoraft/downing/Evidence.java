@@ -14,14 +14,14 @@ import java.util.function.Predicate;
 final class Evidence {
   private final DowningTimes times;
   private final ArbiterPort port;
-  private final Attendance attendance;
+  private final ReportTracker tracker;
   private boolean isDeserted;
   private long desertedNanos;
 
-  Evidence(DowningTimes times, ArbiterPort port, Attendance attendance) {
+  Evidence(DowningTimes times, ArbiterPort port, ReportTracker tracker) {
     this.times = times;
     this.port = port;
-    this.attendance = attendance;
+    this.tracker = tracker;
   }
 
   void clear() {
@@ -42,12 +42,12 @@ final class Evidence {
     // A firewall also refuses connections, so refusals must not expel most nodes at once.
     boolean believesRefusals = 2 * reporting >= admitted.size();
     return admitted.stream()
-        .filter(node -> attendance.hasMissedRenewals(node, nowNanos))
+        .filter(node -> tracker.hasMissedRenewals(node, nowNanos))
         .filter(
             node ->
                 allHaveRestarted
                     || isReplaced(node, roster, recent)
-                    || (attendance.isUnheard(node, nowNanos)
+                    || (tracker.isUnheard(node, nowNanos)
                         && isLost(node, admitted, recent)
                         && canSpare.test(node))
                     || (believesRefusals && port.signOf(node) == Sign.REFUSES))

@@ -43,7 +43,7 @@ final class SessionActor extends AbstractBehavior<Object> {
     TICK,
     /** The session has a change to send or a notification to deliver. */
     NUDGE,
-    SPEAK
+    SEND_PING
   }
 
   private final LocalSession session;
@@ -125,11 +125,11 @@ final class SessionActor extends AbstractBehavior<Object> {
         // Send the first change at once, because a terminating system soon stops its remoting.
         if (clock.monotonicNanos() - pingedNanos >= BATCH_DELAY.toNanos()) {
           sendPing();
-        } else if (!timers.isTimerActive(Command.SPEAK)) {
-          timers.startSingleTimer(Command.SPEAK, Command.SPEAK, BATCH_DELAY);
+        } else if (!timers.isTimerActive(Command.SEND_PING)) {
+          timers.startSingleTimer(Command.SEND_PING, Command.SEND_PING, BATCH_DELAY);
         }
       }
-      case SPEAK -> sendPing();
+      case SEND_PING -> sendPing();
     }
     return this;
   }

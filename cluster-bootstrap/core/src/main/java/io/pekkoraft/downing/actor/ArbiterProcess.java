@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ArbiterProcess implements ArbiterPort {
   private final Transport transport;
   private final String self;
-  private final Signs signs;
+  private final NodeLiveness liveness;
   private final Coordination.Hosted hosted;
   private final Downing.Groups groups;
   private final LocalVoters voters;
@@ -39,8 +39,8 @@ final class ArbiterProcess implements ArbiterPort {
     this.voters = voters;
     transport = Transport.of(system);
     self = system.address().toString();
-    signs =
-        new Signs(
+    liveness =
+        new NodeLiveness(
             transport::bootId, settings.trustsRefusals() ? transport::refuses : address -> false);
     unwatch = transport.watch(() -> watched, closed -> {});
   }
@@ -52,9 +52,9 @@ final class ArbiterProcess implements ArbiterPort {
       seen = present;
       admitted = new Roster(present).admitted();
       watched = admitted.stream().map(ClusterNode::address).toList();
-      signs.forgetExcept(admitted);
+      liveness.forgetExcept(admitted);
     }
-    signs.observe(admitted);
+    liveness.observe(admitted);
   }
 
   void close() {
@@ -63,7 +63,7 @@ final class ArbiterProcess implements ArbiterPort {
 
   @Override
   public Sign signOf(ClusterNode node) {
-    return signs.of(node);
+    return liveness.of(node);
   }
 
   @Override

@@ -52,7 +52,7 @@ public record DowningSettings(
             election.toNanos(),
             group.handlerGrace().toNanos(),
             stopAfterNanos,
-            Origins.isDefault(config, STOP_AFTER)
+            SettingOrigins.isDefault(config, STOP_AFTER)
                 ? Math.min(stopAfterNanos, DowningTimes.SHORT_NANOS)
                 : stopAfterNanos,
             nanos(config, "pekko-raft.downing.heal-within", election),

@@ -176,12 +176,12 @@ final class Gate implements Extension {
   /** Warns once that the include changes the store of remembered entities, which drops those in the default store. */
   void warnOfRememberedEntities() {
     String store = "pekko.cluster.sharding.remember-entities-store";
-    if (Origins.isIncluded(system.settings().config(), store)
+    if (SettingOrigins.isIncluded(system.settings().config(), store)
         && !hasWarnedOfStore.getAndSet(true)) {
       LOG.warn(
           "{} sets {} = eventsourced, so entities that were remembered in Pekko's default store,"
               + " ddata, do not start. Set either value below the include to end this warning.",
-          Origins.INCLUDE,
+          SettingOrigins.INCLUDE,
           store);
     }
   }

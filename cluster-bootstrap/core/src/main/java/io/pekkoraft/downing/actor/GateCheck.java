@@ -73,7 +73,7 @@ final class GateCheck {
               + " the entries of {}. Set their dispatcher in those entries, and their mailbox in"
               + " the code.",
           key,
-          Origins.INCLUDE);
+          SettingOrigins.INCLUDE);
     }
     List<String> unused = unusedResolverSettings(config);
     if (!unused.isEmpty()) {
@@ -85,8 +85,8 @@ final class GateCheck {
     }
     LOG.info(
         "{} decides these settings: {}",
-        Origins.INCLUDE,
-        String.join(", ", Origins.included(config)));
+        SettingOrigins.INCLUDE,
+        String.join(", ", SettingOrigins.included(config)));
     String remember = "pekko.cluster.sharding.remember-entities";
     if (config.hasPath(remember) && config.getBoolean(remember)) {
       Gate.of(system).warnOfRememberedEntities();
@@ -101,7 +101,7 @@ final class GateCheck {
     return Stream.of("split-brain-resolver", "down-removal-margin")
         .flatMap(key -> config.withOnlyPath("pekko.cluster." + key).entrySet().stream())
         .map(Map.Entry::getKey)
-        .filter(key -> !Origins.isDefault(config, key))
+        .filter(key -> !SettingOrigins.isDefault(config, key))
         .sorted()
         .toList();
   }

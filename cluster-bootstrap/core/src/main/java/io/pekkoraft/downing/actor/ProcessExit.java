@@ -49,7 +49,7 @@ final class ProcessExit {
    * Returns true if the actor system's lifetime is tied to the JVM's, and the application has not set {@code exit-jvm}.
    */
   static boolean isWanted(Config config) {
-    return Origins.isDefault(config, SHUTDOWN + "exit-jvm")
+    return SettingOrigins.isDefault(config, SHUTDOWN + "exit-jvm")
         && !config.hasPath(WHEN_DOWNED + "exit-jvm")
         && config.getBoolean(SHUTDOWN + "terminate-actor-system")
         && config.getBoolean(SHUTDOWN + "run-by-jvm-shutdown-hook")

@@ -39,15 +39,15 @@ class ClusterIncludeTest {
   @Test
   void included_settings_are_listed_unless_the_application_overrides_them() {
     String store = "pekko.cluster.sharding.remember-entities-store = ";
-    assertThat(Origins.included(load(INCLUDE))).contains(store + "eventsourced");
-    assertThat(Origins.included(load(INCLUDE + store + "eventsourced")))
+    assertThat(SettingOrigins.included(load(INCLUDE))).contains(store + "eventsourced");
+    assertThat(SettingOrigins.included(load(INCLUDE + store + "eventsourced")))
         .isNotEmpty()
         .noneMatch(setting -> setting.startsWith(store));
   }
 
   @Test
   void a_logger_setting_that_the_include_overrides_is_listed() {
-    assertThat(Origins.included(load("pekko.loggers = [mine]\n" + INCLUDE)))
+    assertThat(SettingOrigins.included(load("pekko.loggers = [mine]\n" + INCLUDE)))
         .contains("pekko.loggers = [io.pekkoraft.cluster.RemotingLogger]");
   }
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *
  * <p>The short wait of {@link DowningTimes} always applies, so the safety of gated handlers depends only on the clocks. A node that may be running without knowing that it is barred gets the long wait, to stop its streams and other work. A node that has left gets its removal margin, unless its work is known to have ended.
  */
-final class Bars {
+final class BarredNodes {
   /**
    * @param atNanos the time of the grant on the arbiter's clock
    * @param echoNanos the send time of the report on the node's clock
@@ -40,7 +40,7 @@ final class Bars {
    */
   private final Map<ClusterNode, Grant> grants = new HashMap<>();
 
-  Bars(DowningTimes times) {
+  BarredNodes(DowningTimes times) {
     this.times = times;
   }
 

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * The latest report of each node, and the rule for when a node counts as silent. Safety does not
  * depend on this rule: it only keeps the arbiter from giving up on a node too early.
  */
-final class Attendance {
+final class ReportTracker {
   private record Heard(Report report, long atNanos) {}
 
   private final DowningTimes times;
@@ -34,7 +34,7 @@ final class Attendance {
 
   private Set<ClusterNode> isolatedFrom = Set.of();
 
-  Attendance(DowningTimes times) {
+  ReportTracker(DowningTimes times) {
     this.times = times;
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the leader assigns and rebalances names. */
-class GivingTest {
+class AssignmentTest {
   private static final long TTL = 3_000;
 
   private final CoordinationWorld world = new CoordinationWorld();

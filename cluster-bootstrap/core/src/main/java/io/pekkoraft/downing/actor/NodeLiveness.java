@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Derives the liveness of a node from the connection to its address. Boot ids distinguish successive processes at one address. */
-final class Signs {
+final class NodeLiveness {
   private final ToLongFunction<String> bootIdAt;
   private final Predicate<String> refuses;
 
@@ -19,7 +19,7 @@ final class Signs {
   /**
    * @param bootIdAt gives 0 while no process answers at an address
    */
-  Signs(ToLongFunction<String> bootIdAt, Predicate<String> refuses) {
+  NodeLiveness(ToLongFunction<String> bootIdAt, Predicate<String> refuses) {
     this.bootIdAt = bootIdAt;
     this.refuses = refuses;
   }

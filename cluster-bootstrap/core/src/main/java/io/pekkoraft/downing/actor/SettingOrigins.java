@@ -5,11 +5,11 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 
 /** Determines whether a setting comes from the defaults, from {@code pekko-raft-cluster.conf}, or from the application. */
-final class Origins {
+final class SettingOrigins {
   static final String INCLUDE = "pekko-raft-cluster.conf";
   private static final String NESTED = "pekko-raft-application.conf";
 
-  private Origins() {}
+  private SettingOrigins() {}
 
   static boolean isDefault(Config config, String key) {
     return isFrom("reference.conf", config.getValue(key));

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a session's offers, watches, lease requests and releases for its pings, and limits their size to fit into a frame. */
-final class Needs {
+final class SessionRequests {
   /** A pending lease request, and the time at which it was made. */
   record Asked(Acquisition acquisition, long sinceNanos) {}
 
@@ -36,7 +36,7 @@ final class Needs {
   private boolean leaving;
   private long revision = 1;
 
-  Needs(SessionId session, List<Long> endedBootIds) {
+  SessionRequests(SessionId session, List<Long> endedBootIds) {
     this.home = session.name();
     this.endedBootIds = endedBootIds;
   }

@@ -8,17 +8,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Uses a fake transport that, like the real one, reports a refused connection until it connects again. */
-class SignsTest {
+class NodeLivenessTest {
   private final ClusterNode first = new ClusterNode("a", 1);
   private final ClusterNode restarted = new ClusterNode("a", 2);
   private long bootId;
   private boolean refuses;
-  private final Signs signs = new Signs(address -> bootId, address -> refuses);
+  private final NodeLiveness liveness = new NodeLiveness(address -> bootId, address -> refuses);
 
   private void connect(long newBootId, ClusterNode admitted) {
     bootId = newBootId;
     refuses = false;
-    signs.observe(List.of(admitted));
+    liveness.observe(List.of(admitted));
   }
 
   private void crash() {
@@ -30,15 +30,15 @@ class SignsTest {
   void the_crash_of_a_node_says_nothing_about_the_next_one_at_its_address() {
     connect(11, first);
     crash();
-    signs.observe(List.of(first, restarted));
-    assertThat(signs.of(first)).isEqualTo(Sign.REFUSES);
-    assertThat(signs.of(restarted)).isEqualTo(Sign.NONE);
+    liveness.observe(List.of(first, restarted));
+    assertThat(liveness.of(first)).isEqualTo(Sign.REFUSES);
+    assertThat(liveness.of(restarted)).isEqualTo(Sign.NONE);
 
     connect(22, restarted);
-    assertThat(signs.of(first)).isEqualTo(Sign.REPLACED);
-    assertThat(signs.of(restarted)).isEqualTo(Sign.ANSWERS);
+    assertThat(liveness.of(first)).isEqualTo(Sign.REPLACED);
+    assertThat(liveness.of(restarted)).isEqualTo(Sign.ANSWERS);
 
     crash();
-    assertThat(signs.of(restarted)).isEqualTo(Sign.REFUSES);
+    assertThat(liveness.of(restarted)).isEqualTo(Sign.REFUSES);
   }
 }
