@@ -64,9 +64,9 @@ public final class CoordinationLimits {
       throw new IllegalArgumentException(
           "a name has 1 to "
               + MAX_NAME_CHARACTERS
-              + " characters from '!' to '~', which '"
+              + " characters from '!' to '~', but got '"
               + name
-              + "' has not: escape what else there is");
+              + "'; escape any other characters");
     }
     return name;
   }

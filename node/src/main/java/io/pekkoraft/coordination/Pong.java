@@ -48,7 +48,7 @@ public record Pong(
   public Pong {
     if (provenAgeNanos < 0 || leaseNanos < 0) {
       throw new IllegalArgumentException(
-          "an age of " + provenAgeNanos + " ns, a lease of " + leaseNanos + " ns");
+          "negative duration: age " + provenAgeNanos + " ns, lease " + leaseNanos + " ns");
     }
     held = List.copyOf(held);
     refused = List.copyOf(refused);
@@ -68,7 +68,7 @@ public record Pong(
      */
     public Held {
       if (validNanos < 0) {
-        throw new IllegalArgumentException("a lease of " + validNanos + " ns");
+        throw new IllegalArgumentException("negative lease duration: " + validNanos + " ns");
       }
     }
   }

@@ -73,7 +73,7 @@ final class SessionRequests {
       throw new IllegalStateException(
           "'"
               + name
-              + "' is too many: a session offers, watches and acquires at most "
+              + "' exceeds the limit: a session offers, watches and acquires at most "
               + CoordinationLimits.MAX_SESSION_NAMES
               + " names in all");
     }
@@ -81,7 +81,7 @@ final class SessionRequests {
       throw new IllegalStateException(
           "'"
               + name
-              + "' is too much: what a session offers, watches and acquires has to fit into "
+              + "' exceeds the limit: the names of a session must fit into "
               + CoordinationLimits.MAX_WISHES_BYTES
               + " bytes; use shorter names, or fewer");
     }
@@ -162,7 +162,7 @@ final class SessionRequests {
             && weight() + bytes <= CoordinationLimits.MAX_WISHES_BYTES;
     if (!fits) {
       throw new IllegalStateException(
-          "the path of '" + instance.name() + "' has " + bytes + " bytes: too many");
+          "the path of '" + instance.name() + "' has " + bytes + " bytes, which exceeds the limit");
     }
     acting.put(instance.name(), instance);
     changed();

@@ -38,7 +38,7 @@ public sealed interface TableCommand {
         CoordinationLimits.checkTimeToLive(timeToLiveNanos);
       }
       if (!isTimeOfDay(proposedMicros)) {
-        throw new IllegalArgumentException("no time of day: " + proposedMicros + " us");
+        throw new IllegalArgumentException("timestamp out of range: " + proposedMicros + " us");
       }
     }
 

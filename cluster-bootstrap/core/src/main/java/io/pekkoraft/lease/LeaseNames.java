@@ -49,7 +49,7 @@ final class LeaseNames {
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(digest);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has it", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

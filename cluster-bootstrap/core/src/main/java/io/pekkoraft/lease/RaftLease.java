@@ -108,7 +108,7 @@ public final class RaftLease extends Lease {
 
   /** Returns the session, or throws if it failed to start. Operations run only after the start has finished. */
   private Session session() {
-    return Objects.requireNonNull(starting.getNow(null), "no operation begins before");
+    return Objects.requireNonNull(starting.getNow(null), "the session has not started");
   }
 
   @Override
@@ -231,7 +231,7 @@ public final class RaftLease extends Lease {
   private CompletionStage<?> request(Acquisition acquisition) {
     long remaining = remaining(acquisition);
     if (remaining <= 0) {
-      acquisition.fail(failures.timedOut("waited for an earlier call that is over"));
+      acquisition.fail(failures.timedOut("timed out while waiting for an earlier operation"));
       return CompletableFuture.completedStage(null);
     }
     return request(acquisition, remaining);
