@@ -22,17 +22,24 @@ public final class CoordinationLimits {
   /** The maximum total of names that one session offers, watches or acquires. */
   public static final int MAX_SESSION_NAMES = 1000;
 
-  /** The approximate size limit of a session's {@link Wishes}, so that a ping fits into an Artery frame. */
+  /**
+   * The approximate size limit of a session's {@link Wishes}, so that a ping fits into an Artery
+   * frame.
+   */
   public static final int MAX_WISHES_BYTES = 160 * 1024;
 
-  /** The shortest time to live. A shorter one could round to zero after the deduction for clock drift. */
+  /**
+   * The shortest time to live. A shorter one could round to zero after the deduction for clock
+   * drift.
+   */
   public static final long MIN_TIME_TO_LIVE_NANOS = 1_000_000;
 
   /** The longest time to live of a lease: a day. */
   public static final long MAX_TIME_TO_LIVE_NANOS = 86_400_000_000_000L;
 
   /**
-   * The latest timestamp that is used as a token, in the year 2112. This leaves 2^52 further tokens below 2^53, the limit of exact integers in JSON and JavaScript.
+   * The latest timestamp that is used as a token, in the year 2112. This leaves 2^52 further tokens
+   * below 2^53, the limit of exact integers in JSON and JavaScript.
    */
   public static final long MAX_TIME_OF_DAY_MICROS = 1L << 52;
 

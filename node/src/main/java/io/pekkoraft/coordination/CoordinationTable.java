@@ -50,7 +50,8 @@ public final class CoordinationTable implements SystemMachine {
   }
 
   /**
-   * Applies a command. Every member rejects malformed bytes with the same result, so that a client cannot stop the group. A new command version is written only once all members support it.
+   * Applies a command. Every member rejects malformed bytes with the same result, so that a client
+   * cannot stop the group. A new command version is written only once all members support it.
    *
    * @return a {@link TableResult}
    */

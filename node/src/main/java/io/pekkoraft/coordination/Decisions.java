@@ -33,12 +33,18 @@ final class Decisions {
   private final NavigableMap<String, Pending> pending = new TreeMap<>();
   private long proposed;
 
-  /** Forgets all proposals at a new term. Earlier ones cannot be applied after those of the new term. */
+  /**
+   * Forgets all proposals at a new term. Earlier ones cannot be applied after those of the new
+   * term.
+   */
   void clear() {
     pending.clear();
   }
 
-  /** Adds a barrier. Once it is applied, no proposal of a previous coordinator in this term is still in flight. */
+  /**
+   * Adds a barrier. Once it is applied, no proposal of a previous coordinator in this term is still
+   * in flight.
+   */
   void awaitAllBefore(long term) {
     pending.put(BARRIER.name(), new Pending(new TableProposal(++proposed, term, BARRIER), null));
   }
@@ -69,7 +75,10 @@ final class Decisions {
     return proposals;
   }
 
-  /** Records an outcome. Returns false if the proposal is not pending, such as one of an earlier term. */
+  /**
+   * Records an outcome. Returns false if the proposal is not pending, such as one of an earlier
+   * term.
+   */
   boolean settled(TableProposal proposal, Fate fate) {
     String name = proposal.command().name();
     Pending decision = pending.get(name);
@@ -92,7 +101,8 @@ final class Decisions {
   }
 
   /**
-   * Returns true while a revocation from this session is pending. The session must get no pong then, because a pong could renew the revoked lease. A voluntary release needs no such wait.
+   * Returns true while a revocation from this session is pending. The session must get no pong
+   * then, because a pong could renew the revoked lease. A voluntary release needs no such wait.
    */
   boolean isWithheld(SessionId session) {
     for (Pending decision : pending.values()) {

@@ -19,17 +19,22 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the protocol: it answers the pings of sessions, and decides which session holds
- * which name. A decision alone grants nothing. A session holds a name only if the table says so and
- * a leader has confirmed it recently.
+ * The leader's side of the protocol: it answers the pings of sessions, and decides which session
+ * holds which name. A decision alone grants nothing. A session holds a name only if the table says
+ * so and a leader has confirmed it recently.
  *
  * <p>As long as clocks stay within the drift bound, no two sessions use a name at the same time:
  *
  * <ul>
- * <li>A <em>chained</em> lease ends no later than the leader's own lease. It therefore expires before another leader is elected, except in a leadership transfer.
- * <li>A lease with a <em>time to live</em> counts from a ping that was sent before the answering leader could be replaced.
- * <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the revocation is pending, the session gets no pong that could renew the lease ({@link Decisions#isWithheld}).
- * <li>A proposal is appended in this term or never, so a later leader applies it before making decisions.
+ *   <li>A <em>chained</em> lease ends no later than the leader's own lease. It therefore expires
+ *       before another leader is elected, except in a leadership transfer.
+ *   <li>A lease with a <em>time to live</em> counts from a ping that was sent before the answering
+ *       leader could be replaced.
+ *   <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the
+ *       revocation is pending, the session gets no pong that could renew the lease ({@link
+ *       Decisions#isWithheld}).
+ *   <li>A proposal is appended in this term or never, so a later leader applies it before making
+ *       decisions.
  * </ul>
  *
  * <p>Not thread-safe. All times use the same clock as {@link Leadership}.
@@ -215,7 +220,10 @@ public final class Grants {
     return instances;
   }
 
-  /** Returns true if another holder has the name. A request keeps waiting if that holder is a silent session of the same owner. */
+  /**
+   * Returns true if another holder has the name. A request keeps waiting if that holder is a silent
+   * session of the same owner.
+   */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
     boolean sameOwner = entry.owner().equals(asked.owner());
@@ -277,9 +285,12 @@ public final class Grants {
   }
 
   /**
-   * Returns true if the holder's lease has expired and the grace period for its handlers has passed.
+   * Returns true if the holder's lease has expired and the grace period for its handlers has
+   * passed.
    *
-   * <p>Let T be the election timeout or the time to live, and d the drift bound. The session uses its lease for at most T(1-d)/(1+d) after it <em>sent</em> a ping. The leader waits for the full T after it <em>received</em> the last ping.
+   * <p>Let T be the election timeout or the time to live, and d the drift bound. The session uses
+   * its lease for at most T(1-d)/(1+d) after it <em>sent</em> a ping. The leader waits for the full
+   * T after it <em>received</em> the last ping.
    */
   private boolean isOver(TableEntry entry, long nowNanos) {
     KnownSession holder = sessions.get(entry.holder());
@@ -295,7 +306,8 @@ public final class Grants {
   }
 
   /**
-   * Returns true if the chained leases that this member granted in earlier terms have expired. Voters re-elect the same leader without waiting for its lease.
+   * Returns true if the chained leases that this member granted in earlier terms have expired.
+   * Voters re-elect the same leader without waiting for its lease.
    */
   private boolean isOverFromEarlierTerms(long nowNanos) {
     Long answered = answeredBeforeNanos;

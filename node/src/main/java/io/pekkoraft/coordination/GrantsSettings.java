@@ -7,7 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
  * The settings of {@link Grants}, the leader's side of the protocol.
  *
  * @param pingIntervalNanos the time between a session's pings
- * @param handlerGraceNanos the real time allowed for a running message handler to finish after its lease has expired
+ * @param handlerGraceNanos the real time allowed for a running message handler to finish after its
+ *     lease has expired
  * @param rebalanceAfterNanos how long names may be spread unevenly before one is moved
  */
 @InternalApi
@@ -23,7 +24,9 @@ public record GrantsSettings(
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
-  /** Returns how long a new leader waits for sessions to find it before it treats them as silent. */
+  /**
+   * Returns how long a new leader waits for sessions to find it before it treats them as silent.
+   */
   long attachNanos() {
     return Math.max(3 * pingIntervalNanos, handlerGraceNanos);
   }

@@ -9,9 +9,9 @@ import io.pekkoraft.coordination.HoldingEvent.Located;
 import io.pekkoraft.coordination.HoldingEvent.Lost;
 import io.pekkoraft.coordination.HoldingEvent.Refused;
 import io.pekkoraft.coordination.HoldingEvent.Resumed;
-import io.pekkoraft.coordination.SessionRequests.Asked;
 import io.pekkoraft.coordination.Pong.Held;
 import io.pekkoraft.coordination.Pong.Refusal;
+import io.pekkoraft.coordination.SessionRequests.Asked;
 import io.pekkoraft.coordination.Wishes.Acquisition;
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
@@ -30,11 +30,15 @@ import org.jspecify.annotations.Nullable;
  * The session's side of the protocol: which names it wants, which it holds, and for how long it may
  * act on them.
  *
- * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. Events are returned in the order in which they happened.
+ * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. Events are returned
+ * in the order in which they happened.
  */
 @InternalApi
 public final class Holding {
-  /** If only stale pongs arrive for this many leader lease durations, the group is assumed to have been reset. */
+  /**
+   * If only stale pongs arrive for this many leader lease durations, the group is assumed to have
+   * been reset.
+   */
   private static final int SILENT_LEASES = 20;
 
   private volatile SessionId id;
@@ -43,7 +47,8 @@ public final class Holding {
   private final Map<String, Instance> located = new HashMap<>();
 
   /**
-   * The highest token seen for each watched name. Cleared when the group is recovered or formed again, because its new tokens come from a clock that may be behind.
+   * The highest token seen for each watched name. Cleared when the group is recovered or formed
+   * again, because its new tokens come from a clock that may be behind.
    */
   private final Map<String, Long> newestLocated = new HashMap<>();
 
@@ -110,8 +115,8 @@ public final class Holding {
   }
 
   /**
-   * Publishes the path of an instance. An empty path means that the instance accepts no more messages.
-   * The call is ignored if the name is not held under this grant.
+   * Publishes the path of an instance. An empty path means that the instance accepts no more
+   * messages. The call is ignored if the name is not held under this grant.
    *
    * @throws IllegalStateException if the path is too long
    */
@@ -149,9 +154,7 @@ public final class Holding {
     requests.forget(name);
   }
 
-  /**
-   * Releases a grant that is no longer in use. {@link #holds} returns false for it from now on.
-   */
+  /** Releases a grant that is no longer in use. {@link #holds} returns false for it from now on. */
   public void released(String name, long token) {
     Lease lease = held.get(name);
     if (lease != null && lease.token() == token) {
@@ -182,7 +185,8 @@ public final class Holding {
 
   /**
    * @param nowNanos the time, read before the ping is sent
-   * @param complete true to include the full state, for a coordinator that may not know this session
+   * @param complete true to include the full state, for a coordinator that may not know this
+   *     session
    */
   public Ping ping(long nowNanos, boolean complete) {
     Long last = lastSentNanos;
@@ -194,7 +198,9 @@ public final class Holding {
     return new Ping(id, sent, requests.revision(), isKnown ? null : requests.wishes());
   }
 
-  /** Returns true if the leader has not acknowledged the latest revision of this session's requests. */
+  /**
+   * Returns true if the leader has not acknowledged the latest revision of this session's requests.
+   */
   public boolean hasNews() {
     Pong known = newest;
     return known == null || known.knownRevision() != requests.revision();
@@ -255,7 +261,8 @@ public final class Holding {
   }
 
   /**
-   * Returns false for a reordered pong, which may list a grant that has since moved. The leader waits for a lease to expire before it revokes the grant, but does not wait after a release.
+   * Returns false for a reordered pong, which may list a grant that has since moved. The leader
+   * waits for a lease to expire before it revokes the grant, but does not wait after a release.
    */
   private boolean isNewest(Pong pong) {
     Pong before = newest;
@@ -275,7 +282,8 @@ public final class Holding {
   }
 
   /**
-   * Returns true if the group was formed again or rolled back to older data. Its terms and counters then restart, so all its pongs look stale for a long time.
+   * Returns true if the group was formed again or rolled back to older data. Its terms and counters
+   * then restart, so all its pongs look stale for a long time.
    */
   private boolean isFromResetGroup(Pong pong, long nowNanos) {
     Pong before = newest;
@@ -431,7 +439,10 @@ public final class Holding {
 
   // --- queries
 
-  /** Returns the token of a held name, even if its lease has lapsed, or null if the name is not held. */
+  /**
+   * Returns the token of a held name, even if its lease has lapsed, or null if the name is not
+   * held.
+   */
   public @Nullable Long token(String name) {
     Lease lease = held.get(name);
     return lease == null ? null : lease.token();
@@ -455,7 +466,8 @@ public final class Holding {
   }
 
   /**
-   * Returns true if a leader has confirmed, after {@code sinceNanos}, that this session neither holds the name nor has a pending assignment of it.
+   * Returns true if a leader has confirmed, after {@code sinceNanos}, that this session neither
+   * holds the name nor has a pending assignment of it.
    */
   public boolean isGone(String name, long sinceNanos) {
     Pong known = newest;
@@ -467,7 +479,9 @@ public final class Holding {
         && !known.undecided().contains(name);
   }
 
-  /** Returns true if no name is assigned to this session and the leader has confirmed all releases. */
+  /**
+   * Returns true if no name is assigned to this session and the leader has confirmed all releases.
+   */
   public boolean hasHandedOverAll() {
     return assigned().isEmpty() && !requests.hasReleasedAny();
   }

@@ -11,7 +11,9 @@ public sealed interface HoldingEvent {
   /** An offered name was given to this session. */
   record Assigned(String name, long token) implements HoldingEvent {}
 
-  /** The name should move to another session. Stop its instance, then call {@link Holding#released}. */
+  /**
+   * The name should move to another session. Stop its instance, then call {@link Holding#released}.
+   */
   record HandOver(String name, long token) implements HoldingEvent {}
 
   /** The name is no longer assigned to this session. */
@@ -32,6 +34,8 @@ public sealed interface HoldingEvent {
   /** A granted lease has ended permanently. */
   record LeaseLost(String name, String owner, long token, String reason) implements HoldingEvent {}
 
-  /** The location of a watched name has changed. An empty path means that no instance is available. */
+  /**
+   * The location of a watched name has changed. An empty path means that no instance is available.
+   */
   record Located(String name, Instance instance) implements HoldingEvent {}
 }

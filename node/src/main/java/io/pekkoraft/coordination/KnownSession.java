@@ -88,7 +88,8 @@ final class KnownSession {
   }
 
   /**
-   * Returns true if a later session at the same address reports that this session's process has ended, so none of its handlers can still run.
+   * Returns true if a later session at the same address reports that this session's process has
+   * ended, so none of its handlers can still run.
    */
   static boolean isOutlived(SessionId session, NavigableMap<SessionId, KnownSession> known) {
     SessionId first = new SessionId(session.name(), Long.MIN_VALUE);

@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the names assigned to each eligible session, to choose hosts for new names and names to rebalance.
+ * Counts the names assigned to each eligible session, to choose hosts for new names and names to
+ * rebalance.
  */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
@@ -39,7 +40,8 @@ final class NameDistribution {
   }
 
   /**
-   * Returns the least loaded session that offers the name, or null if there is none. Sessions with the latest application version come first, because a rolling update will not stop them.
+   * Returns the least loaded session that offers the name, or null if there is none. Sessions with
+   * the latest application version come first, because a rolling update will not stop them.
    */
   @Nullable KnownSession leastLoadedOffering(String name) {
     KnownSession leastLoaded = null;
@@ -62,7 +64,9 @@ final class NameDistribution {
         .anyMatch(other -> other.offers(name) && other.compareVersion(holder) != 0);
   }
 
-  /** Returns a name to move from the most loaded session, or null if no move improves the balance. */
+  /**
+   * Returns a name to move from the most loaded session, or null if no move improves the balance.
+   */
   @Nullable TableEntry nextToMove(TableView view, Predicate<TableEntry> movable) {
     TableEntry best = null;
     int most = 0;

@@ -11,13 +11,15 @@ import org.apache.pekko.annotation.InternalApi;
  * @param term the leader's term
  * @param counter increases with each pong of a term, starting at the epoch's {@link #firstCounter}
  * @param echoNanos the {@link Ping#sentNanos} of the answered ping
- * @param provenAgeNanos the time since the leader sent the last heartbeat that a majority acknowledged
+ * @param provenAgeNanos the time since the leader sent the last heartbeat that a majority
+ *     acknowledged
  * @param leaseNanos the duration of the leader's lease, counted from that heartbeat
  * @param knownRevision the revision of the session's {@link Wishes} that the leader has, or 0
  * @param held the session's grants in the table
  * @param refused the requested leases that have other holders
  * @param undecided the names with a pending assignment to this session
- * @param instances the locations of watched names, with an empty path if no instance is available. Names whose location the leader does not know yet are omitted
+ * @param instances the locations of watched names, with an empty path if no instance is available.
+ *     Names whose location the leader does not know yet are omitted
  */
 @InternalApi
 public record Pong(
@@ -59,7 +61,8 @@ public record Pong(
   /**
    * A grant that the session holds.
    *
-   * @param validNanos the lease duration from the ping's send time, or 0 for a chained lease, which ends with the leader's lease
+   * @param validNanos the lease duration from the ping's send time, or 0 for a chained lease, which
+   *     ends with the leader's lease
    * @param handOver true if the session should stop the instance and release the name
    */
   public record Held(String name, long token, String owner, long validNanos, boolean handOver) {
@@ -77,7 +80,8 @@ public record Pong(
   public record Refusal(String name, String heldBy) {}
 
   /**
-   * Returns the first counter of an epoch. Two restores of one backup use the same terms, so the upper bits hold a hash of the epoch. A separate field would be unreadable for older releases.
+   * Returns the first counter of an epoch. Two restores of one backup use the same terms, so the
+   * upper bits hold a hash of the epoch. A separate field would be unreadable for older releases.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;

@@ -14,12 +14,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a session's offers, watches, lease requests and releases for its pings, and limits their size to fit into a frame. */
+/**
+ * Collects a session's offers, watches, lease requests and releases for its pings, and limits their
+ * size to fit into a frame.
+ */
 final class SessionRequests {
   /** A pending lease request, and the time at which it was made. */
   record Asked(Acquisition acquisition, long sinceNanos) {}
 
-  /** The estimated bytes per name, besides the name itself, including its instance and release entries. */
+  /**
+   * The estimated bytes per name, besides the name itself, including its instance and release
+   * entries.
+   */
   private static final int OFFER_OVERHEAD = 48;
 
   private final String home;

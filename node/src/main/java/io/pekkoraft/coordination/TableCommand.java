@@ -18,8 +18,10 @@ public sealed interface TableCommand {
    * Assigns the name to a session, with a token greater than all earlier tokens.
    *
    * @param owner the owner name that the application gave; may be empty
-   * @param timeToLiveNanos how long the session keeps the name without a ping, or 0 for a lease that ends with the leader's own lease
-   * @param proposedMicros the proposer's time in microseconds since 1970, or 0 if unknown. It is a lower bound for the token, so that tokens keep growing after a loss of data
+   * @param timeToLiveNanos how long the session keeps the name without a ping, or 0 for a lease
+   *     that ends with the leader's own lease
+   * @param proposedMicros the proposer's time in microseconds since 1970, or 0 if unknown. It is a
+   *     lower bound for the token, so that tokens keep growing after a loss of data
    */
   record Assign(
       String name,

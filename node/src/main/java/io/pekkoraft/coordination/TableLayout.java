@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Encodes the table's commands, results and snapshots; {@code docs/format.md} lists the fields. Commands and snapshots are stored on disk, so all earlier versions must stay readable.
+ * Encodes the table's commands, results and snapshots; {@code docs/format.md} lists the fields.
+ * Commands and snapshots are stored on disk, so all earlier versions must stay readable.
  */
 final class TableLayout {
   private static final byte COMMAND_MAGIC = 'C';

@@ -13,7 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param watching the names whose location the session watches
  * @param acquiring the pending lease requests
  * @param leaving true if the session accepts no more assignments
- * @param endedBootIds the boot ids of earlier runs at the same address that have certainly ended, so their grants are unused
+ * @param endedBootIds the boot ids of earlier runs at the same address that have certainly ended,
+ *     so their grants are unused
  * @param appVersion the version of the application, or empty if none is set
  */
 @InternalApi
@@ -42,7 +43,10 @@ public record Wishes(
   /** One assignment of a name, identified by its token. */
   public record Grant(String name, long token) {}
 
-  /** The actor that runs under a grant. The path includes the address, and is empty if no actor is available. */
+  /**
+   * The actor that runs under a grant. The path includes the address, and is empty if no actor is
+   * available.
+   */
   public record Instance(String name, long token, String path) {}
 
   /** A request for a lease. */

@@ -1,9 +1,11 @@
 /**
- * The protocol by which a group's leader grants and revokes leases on names. This package has no actors and no clock. Start at {@link io.pekkoraft.coordination.SessionId}.
+ * The protocol by which a group's leader grants and revokes leases on names. This package has no
+ * actors and no clock. Start at {@link io.pekkoraft.coordination.SessionId}.
  *
- * <p>The actors that run the protocol are in {@code io.pekkoraft.coordination.actor}, in the module {@code core}. This package cannot move there, because {@code Ping} and {@code SessionId} are released in
- * the jar of {@code node}, and because the test kit, which does not depend on {@code core},
- * simulates the protocol. The actors cannot move here, because they implement {@code
+ * <p>The actors that run the protocol are in {@code io.pekkoraft.coordination.actor}, in the module
+ * {@code core}. This package cannot move there, because {@code Ping} and {@code SessionId} are
+ * released in the jar of {@code node}, and because the test kit, which does not depend on {@code
+ * core}, simulates the protocol. The actors cannot move here, because they implement {@code
  * io.pekkoraft.session.Session}, which is released in the jar of {@code core}.
  *
  * <p>Locks ({@code io.pekkoraft.structures}) are another mechanism: they are renewed through the
@@ -13,11 +15,17 @@
  * <p>Terms:
  *
  * <ul>
- * <li>A <em>session</em> is one run of a process. It sends pings, and the leader replies with pongs. {@code Holding} is the session's side, and {@code Grants} the leader's.
- * <li>{@code Wishes} are the requests and the status that a ping carries. {@code SessionRequests} collects them.
- * <li>A name is <em>offered</em> by sessions that can host it, and <em>assigned</em> to one of them. Alternatively, an owner <em>acquires</em> it on request.
- * <li>A <em>grant</em> is one assignment of a name, identified by its <em>token</em>. The replicated table holds the current grants.
- * <li>A <em>lease</em> limits how long a session may use a grant. The lease of an assigned name is <em>chained</em> to the leader's own lease, and can resume after it has lapsed. The lease of an acquired name has a <em>time to live</em>, and its expiry is final.
+ *   <li>A <em>session</em> is one run of a process. It sends pings, and the leader replies with
+ *       pongs. {@code Holding} is the session's side, and {@code Grants} the leader's.
+ *   <li>{@code Wishes} are the requests and the status that a ping carries. {@code SessionRequests}
+ *       collects them.
+ *   <li>A name is <em>offered</em> by sessions that can host it, and <em>assigned</em> to one of
+ *       them. Alternatively, an owner <em>acquires</em> it on request.
+ *   <li>A <em>grant</em> is one assignment of a name, identified by its <em>token</em>. The
+ *       replicated table holds the current grants.
+ *   <li>A <em>lease</em> limits how long a session may use a grant. The lease of an assigned name
+ *       is <em>chained</em> to the leader's own lease, and can resume after it has lapsed. The
+ *       lease of an acquired name has a <em>time to live</em>, and its expiry is final.
  *   <li>A <em>tenure</em> is the time from a grant until the session has released or lost it.
  * </ul>
  */

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A lease ends no later than the leader's own, as in {@link
- * io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it arrives. It is still useful, because the gate stays open for a while after the end, and all waits count from the end.
+ *       io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it
+ *       arrives. It is still useful, because the gate stays open for a while after the end, and all
+ *       waits count from the end.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       BarredNodes}). Until then the bar may be lifted.
@@ -35,12 +37,16 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
- * any admission or expulsion. Provided that the old group stops before the new one elects a leader, nodes of the two epochs never run at the same time:
+ * any admission or expulsion. Provided that the old group stops before the new one elects a leader,
+ * nodes of the two epochs never run at the same time:
  *
  * <ul>
- * <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can therefore treat all nodes of the old epoch as crashed.
- * <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of the old group has ended and its holder's gate has closed.
- * <li>It then expels all nodes of the inherited roster, and only then records the roster as its own. From then on, the rules above apply.
+ *   <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can
+ *       therefore treat all nodes of the old epoch as crashed.
+ *   <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of
+ *       the old group has ended and its holder's gate has closed.
+ *   <li>It then expels all nodes of the inherited roster, and only then records the roster as its
+ *       own. From then on, the rules above apply.
  * </ul>
  *
  * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
@@ -48,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance serves a member for as long as its process runs, on one thread at a time.
  */
 public final class Arbiter {
-  /** The number of expulsions kept in the table, so that a node that returns late learns that it was expelled. */
+  /**
+   * The number of expulsions kept in the table, so that a node that returns late learns that it was
+   * expelled.
+   */
   static final int KEPT_EXPULSIONS = 200;
 
   private record Proposed(TableCommand command, long atNanos) {}
@@ -83,7 +92,8 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report. Returns null if the leadership has ended, or no majority has confirmed it for too long.
+   * Answers a report. Returns null if the leadership has ended, or no majority has confirmed it for
+   * too long.
    *
    * @param nowNanos the clock, read after the report was received
    */
@@ -113,7 +123,10 @@ public final class Arbiter {
     return verdict(report, report.sentNanos() - earlierNanos, leaseNanos + earlierNanos, "");
   }
 
-  /** Builds a verdict. Nodes must use the short timeouts of 0.3.0 while a member of that release could become leader. */
+  /**
+   * Builds a verdict. Nodes must use the short timeouts of 0.3.0 while a member of that release
+   * could become leader.
+   */
   private Verdict verdict(Report report, long echoNanos, long leaseNanos, String refusal) {
     return new Verdict(
         report.node(),
@@ -122,8 +135,7 @@ public final class Arbiter {
         leaseNanos,
         refusal,
         roster.expulsionsAmong(report.mentioned()),
-        !tracker.hasHeardOlder(
-            node -> !roster.isExpelled(node) && port.hasMember(node.address())),
+        !tracker.hasHeardOlder(node -> !roster.isExpelled(node) && port.hasMember(node.address())),
         barred.has(report.node()),
         tracker.withHandOff(HandOff.OVERDUE).stream().anyMatch(roster::isAdmitted),
         report.departed().stream()
@@ -133,7 +145,9 @@ public final class Arbiter {
   }
 
   /**
-   * BarredNodes a node of another epoch, so that new nodes that joined its Cluster can down it. An unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and healthy nodes report to it during their own group's elections.
+   * BarredNodes a node of another epoch, so that new nodes that joined its Cluster can down it. An
+   * unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and
+   * healthy nodes report to it during their own group's elections.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -206,7 +220,8 @@ public final class Arbiter {
   }
 
   /**
-   * Returns the expulsions committed under this leader since the last call. They include nodes of other Clusters, which no agent of the served Cluster announces.
+   * Returns the expulsions committed under this leader since the last call. They include nodes of
+   * other Clusters, which no agent of the served Cluster announces.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -286,7 +301,9 @@ public final class Arbiter {
   // --- admission
 
   /**
-   * Admits new nodes. Pekko gives a Cluster no identity, so a node belongs to the served Cluster if an admitted node lists it as a member. Another Cluster is served only when no admitted node is left.
+   * Admits new nodes. Pekko gives a Cluster no identity, so a node belongs to the served Cluster if
+   * an admitted node lists it as a member. Another Cluster is served only when no admitted node is
+   * left.
    */
   private void admit(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> candidates = recent.values().stream().filter(one -> isNew(one.node())).toList();
@@ -346,7 +363,8 @@ public final class Arbiter {
   }
 
   /**
-   * BarredNodes nodes outside the served Cluster. They must restart, because a node can join only once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
+   * BarredNodes nodes outside the served Cluster. They must restart, because a node can join only
+   * once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
    */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
     Set<ClusterNode> foreign =
@@ -362,7 +380,9 @@ public final class Arbiter {
   }
 
   /**
-   * Returns false for a voter if the served Cluster has no voters. Voters are usually the seed nodes, so a restarted voter would rejoin the other voters' Cluster, and be expelled again and again.
+   * Returns false for a voter if the served Cluster has no voters. Voters are usually the seed
+   * nodes, so a restarted voter would rejoin the other voters' Cluster, and be expelled again and
+   * again.
    */
   private static boolean isWorthRestarting(
       ClusterNode node, List<Report> holders, @Nullable Majorities left) {
@@ -371,7 +391,8 @@ public final class Arbiter {
   }
 
   /**
-   * Returns the groups and their available processes, excluding nodes that are silent, leaving, or have a failed member. Returns null while the local groups are unknown.
+   * Returns the groups and their available processes, excluding nodes that are silent, leaving, or
+   * have a failed member. Returns null while the local groups are unknown.
    */
   private @Nullable Majorities remaining(Map<ClusterNode, Report> recent) {
     List<Majorities.Group> here = port.groups();
@@ -410,7 +431,9 @@ public final class Arbiter {
   }
 
   /**
-   * Returns true if the node is running and a group would lose its majority without it. Such a node is never barred or expelled. The exceptions are a node that has resigned, which ends anyway, and a node of another epoch, whose member this epoch cannot use.
+   * Returns true if the node is running and a group would lose its majority without it. Such a node
+   * is never barred or expelled. The exceptions are a node that has resigned, which ends anyway,
+   * and a node of another epoch, whose member this epoch cannot use.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
     Map<ClusterNode, Report> recent = tracker.recent(nowNanos);

@@ -23,7 +23,9 @@ public interface ArbiterPort {
   /** Returns this member's applied state. */
   TableView table();
 
-  /** Returns the groups with a member in this process, or null while their status is being queried. */
+  /**
+   * Returns the groups with a member in this process, or null while their status is being queried.
+   */
   @Nullable List<Majorities.Group> groups();
 
   /** Whether the process at this address has a member, and so may have an arbiter. */

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 /**
  * The nodes that get no more leases, and how long their expulsions have to wait.
  *
- * <p>The short wait of {@link DowningTimes} always applies, so the safety of gated handlers depends only on the clocks. A node that may be running without knowing that it is barred gets the long wait, to stop its streams and other work. A node that has left gets its removal margin, unless its work is known to have ended.
+ * <p>The short wait of {@link DowningTimes} always applies, so the safety of gated handlers depends
+ * only on the clocks. A node that may be running without knowing that it is barred gets the long
+ * wait, to stop its streams and other work. A node that has left gets its removal margin, unless
+ * its work is known to have ended.
  */
 final class BarredNodes {
   /**
@@ -73,7 +76,10 @@ final class BarredNodes {
     }
   }
 
-  /** Records a removal margin. The cause becomes {@code LEFT}, which tells the nodes that the arbiter waits for the margin. */
+  /**
+   * Records a removal margin. The cause becomes {@code LEFT}, which tells the nodes that the
+   * arbiter waits for the margin.
+   */
   void onMargin(Margin margin, long nowNanos) {
     if (has(margin.node())) {
       causes.replace(margin.node(), Cause.DOWNED, Cause.LEFT);
@@ -122,7 +128,10 @@ final class BarredNodes {
     grants.put(report.node(), new Grant(nowNanos, echoNanos));
   }
 
-  /** Records a resignation. Releases before 0.5.0 resign even when busy, some seconds after their removal, so their margin still applies. */
+  /**
+   * Records a resignation. Releases before 0.5.0 resign even when busy, some seconds after their
+   * removal, so their margin still applies.
+   */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);
     if (report.handOff() != HandOff.UNKNOWN || !marginEndNanos.containsKey(report.node())) {
@@ -130,7 +139,10 @@ final class BarredNodes {
     }
   }
 
-  /** Shortens the wait for a node that reports that it has stopped, unless a lease in flight could still restart it. */
+  /**
+   * Shortens the wait for a node that reports that it has stopped, unless a lease in flight could
+   * still restart it.
+   */
   void onRefusal(Report report) {
     if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
       shortenWait(report.node()); // The node uses the short timeouts of 0.3.0.

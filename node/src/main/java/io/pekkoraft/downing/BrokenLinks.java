@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long the links between nodes have been broken, and applies {@link CutRule} after {@code heal-within}.
+ * Tracks how long the links between nodes have been broken, and applies {@link CutRule} after
+ * {@code heal-within}.
  */
 final class BrokenLinks {
   private static final int MAX_NAMED = 10;
@@ -29,7 +30,8 @@ final class BrokenLinks {
   private String description = "";
 
   /**
-   * @param longestStepNanos the most that a link ages between two calls. A longer gap means that this process was paused or did not lead
+   * @param longestStepNanos the most that a link ages between two calls. A longer gap means that
+   *     this process was paused or did not lead
    */
   BrokenLinks(long healWithinNanos, long longestStepNanos) {
     this.longestStepNanos = longestStepNanos;
@@ -42,7 +44,10 @@ final class BrokenLinks {
     description = "";
   }
 
-  /** Describes the links behind the latest decision, or returns an empty string once all have healed. */
+  /**
+   * Describes the links behind the latest decision, or returns an empty string once all have
+   * healed.
+   */
   String describe() {
     return description;
   }

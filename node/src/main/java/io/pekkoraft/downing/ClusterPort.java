@@ -43,7 +43,10 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Returns true if any entity is alive, including one that was told to stop but is still in a handler. */
+  /**
+   * Returns true if any entity is alive, including one that was told to stop but is still in a
+   * handler.
+   */
   default boolean hasEntities() {
     return false;
   }

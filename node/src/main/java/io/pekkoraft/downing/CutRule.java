@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the fewest nodes to expel so that the rest are fully connected: a minimum vertex cover of the
- * broken links, found by branch and bound. Among equally small choices it takes the one with the
- * fewest voters, and then the one with the youngest nodes.
+ * Chooses the fewest nodes to expel so that the rest are fully connected: a minimum vertex cover of
+ * the broken links, found by branch and bound. Among equally small choices it takes the one with
+ * the fewest voters, and then the one with the youngest nodes.
  *
- * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling one running node.
+ * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
+ * one running node.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search returns its best result after this many steps. */
@@ -105,7 +106,10 @@ final class CutRule {
     return worst;
   }
 
-  /** Returns a lower bound of the remaining cost: each of a set of disjoint broken links needs one expulsion. */
+  /**
+   * Returns a lower bound of the remaining cost: each of a set of disjoint broken links needs one
+   * expulsion.
+   */
   private long leastFurtherCost(BitSet chosen) {
     BitSet used = (BitSet) chosen.clone();
     long cost = 0;

@@ -33,8 +33,10 @@ public sealed interface DowningMessage {
    *
    * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
-   * @param lacksLease true if the node has stopped, has been paused for long, or has never had a lease
-   * @param hadOutage true during a pause so long that a working leader would have expelled the node, and during the reconnect period afterwards
+   * @param lacksLease true if the node has stopped, has been paused for long, or has never had a
+   *     lease
+   * @param hadOutage true during a pause so long that a working leader would have expelled the
+   *     node, and during the reconnect period afterwards
    * @param logDecides false while the node still has another downing provider
    * @param hasFailedMember true if its process has a member of some group that does not take part
    * @param resigned null unless the node has stopped its work for good
@@ -44,8 +46,10 @@ public sealed interface DowningMessage {
    * @param canWait false if the node, or a member that relays the report, runs release 0.3.0
    * @param hasStopped true if none of its entities and singletons is left
    * @param lost the nodes that have been unreachable for {@code stop-after}
-   * @param groups the groups with a member in the node's process; empty while the node sees no fault
-   * @param margins the removal margins of the departed nodes that Pekko removed without downing them
+   * @param groups the groups with a member in the node's process; empty while the node sees no
+   *     fault
+   * @param margins the removal margins of the departed nodes that Pekko removed without downing
+   *     them
    */
   record Report(
       ClusterNode node,
@@ -82,7 +86,8 @@ public sealed interface DowningMessage {
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
-   * @param isPatient false if the node must use the timeouts of 0.3.0, because a member of that release could become leader
+   * @param isPatient false if the node must use the timeouts of 0.3.0, because a member of that
+   *     release could become leader
    * @param isBarred true if the node is about to be expelled
    * @param holdsShards true while the handoff of some node is overdue
    * @param handedOff the UIDs of those departed nodes whose handoff is complete

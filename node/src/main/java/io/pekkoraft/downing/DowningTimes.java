@@ -5,10 +5,13 @@ import io.pekkoraft.rules.ClockDrift;
 /**
  * The durations of the protocol, in nanoseconds. {@code reference.conf} explains them.
  *
- * <p>The arbiter waits between the end of a node's lease and its expulsion. The <em>short wait</em> lets the node's gate close, so that its message handlers never overlap with their successors. The <em>long wait</em> also lets a running node stop all its other work.
+ * <p>The arbiter waits between the end of a node's lease and its expulsion. The <em>short wait</em>
+ * lets the node's gate close, so that its message handlers never overlap with their successors. The
+ * <em>long wait</em> also lets a running node stop all its other work.
  *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
- * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same configuration
+ * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same
+ *     configuration
  */
 public record DowningTimes(
     long electionNanos,
@@ -75,7 +78,10 @@ public record DowningTimes(
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
-  /** Returns the time after the end of a lease by which the gate has closed and the handler grace has passed. */
+  /**
+   * Returns the time after the end of a lease by which the gate has closed and the handler grace
+   * has passed.
+   */
   long shortWaitNanos() {
     return Math.min(stopAfterNanos, SHORT_NANOS) + graceNanos();
   }
@@ -86,7 +92,8 @@ public record DowningTimes(
   }
 
   /**
-   * Returns the maximum age of the last quorum acknowledgement at which the arbiter still acts. It covers the whole time in which a granted lease could open a gate.
+   * Returns the maximum age of the last quorum acknowledgement at which the arbiter still acts. It
+   * covers the whole time in which a granted lease could open a gate.
    */
   long proofNanos() {
     return Math.max(gapNanos(), electionNanos + shortWaitNanos());

@@ -29,7 +29,8 @@ final class Evidence {
   }
 
   /**
-   * @param canSpare tests whether all groups keep their majority without a node. A needed node may be unreachable but still running
+   * @param canSpare tests whether all groups keep their majority without a node. A needed node may
+   *     be unreachable but still running
    */
   List<ClusterNode> dead(
       Roster roster,
@@ -55,7 +56,9 @@ final class Evidence {
   }
 
   /**
-   * Returns true if no reporting node reaches this node, and one has not reached it for {@code stop-after}. Unlike the arbiter's own timer, the nodes' timers survive elections and pauses of the leader.
+   * Returns true if no reporting node reaches this node, and one has not reached it for {@code
+   * stop-after}. Unlike the arbiter's own timer, the nodes' timers survive elections and pauses of
+   * the leader.
    */
   private static boolean isLost(
       ClusterNode node, List<ClusterNode> admitted, Map<ClusterNode, Report> recent) {
@@ -76,7 +79,10 @@ final class Evidence {
             .anyMatch(other -> other.address().equals(node.address()) && !roster.isExpelled(other));
   }
 
-  /** Detects a full restart at new addresses: for some time, no admitted node reports while a new Cluster does. */
+  /**
+   * Detects a full restart at new addresses: for some time, no admitted node reports while a new
+   * Cluster does.
+   */
   private boolean allHaveRestarted(
       long reporting, Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {
     boolean wasDeserted = isDeserted;

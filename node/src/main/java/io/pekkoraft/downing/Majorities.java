@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the groups keep their majorities without certain nodes. Expelling a node also stops the members in its process.
+ * Decides whether the groups keep their majorities without certain nodes. Expelling a node also
+ * stops the members in its process.
  *
  * @param running the addresses of the processes that are known to be running
  */
@@ -26,7 +27,10 @@ public record Majorities(List<Group> groups, Set<String> running) {
    */
   public record Group(Configuration configuration, @Nullable NodeId leader) {
 
-    /** Keeps only the data that affects a majority, so that many groups collapse into a few distinct values. */
+    /**
+     * Keeps only the data that affects a majority, so that many groups collapse into a few distinct
+     * values.
+     */
     public static Group of(Configuration configuration, @Nullable NodeId leader) {
       List<Member> voters =
           configuration.members().stream()
@@ -44,7 +48,9 @@ public record Majorities(List<Group> groups, Set<String> running) {
     }
 
     /**
-     * Returns true if these voters can elect a leader. Witnesses count only if the current leader stays, because any other member may lack entries that a witness has, and would not get its vote.
+     * Returns true if these voters can elect a leader. Witnesses count only if the current leader
+     * stays, because any other member may lack entries that a witness has, and would not get its
+     * vote.
      */
     private boolean worksWith(List<NodeId> voters) {
       boolean keepsLeader = leader != null && voters.contains(leader);
@@ -62,7 +68,9 @@ public record Majorities(List<Group> groups, Set<String> running) {
   }
 
   /**
-   * Merges the views of several processes. A member that is cut off knows no leader, so its view would not count witnesses. That view is dropped if another process knows the leaders of all groups with the same members.
+   * Merges the views of several processes. A member that is cut off knows no leader, so its view
+   * would not count witnesses. That view is dropped if another process knows the leaders of all
+   * groups with the same members.
    *
    * @param views the groups of each process
    */

@@ -24,9 +24,16 @@ import org.jspecify.annotations.Nullable;
  * A node's side of the protocol: it holds the lease, pauses and stops the node's work without it,
  * and carries out committed expulsions. It never downs another node by its own decision.
  *
- * <p>A node is permanently bound to one epoch of the coordination group, taken from the local member or else from the first verdict. It ignores leases and expulsions of other epochs, which may have forgotten that this node was expelled. The node terminates when a successor epoch answers, or when only an unrelated epoch does, so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
+ * <p>A node is permanently bound to one epoch of the coordination group, taken from the local
+ * member or else from the first verdict. It ignores leases and expulsions of other epochs, which
+ * may have forgotten that this node was expelled. The node terminates when a successor epoch
+ * answers, or when only an unrelated epoch does, so that its process restarts as a new node. {@link
+ * Arbiter} has the rest of the safety argument.
  *
- * <p>A node also terminates if it could never learn of its expulsion. This applies when it has stopped on the side of a partition that the Split Brain Resolver would down, or when most arbiters have quarantined it. A missing lease alone never terminates a node, because a slow election would then terminate all nodes.
+ * <p>A node also terminates if it could never learn of its expulsion. This applies when it has
+ * stopped on the side of a partition that the Split Brain Resolver would down, or when most
+ * arbiters have quarantined it. A missing lease alone never terminates a node, because a slow
+ * election would then terminate all nodes.
  *
  * <p>Pekko removes a node that shuts down when the phases time out, whether its work has ended or
  * not. So a node reports its resignation only if its entities and singletons have ended in time.
@@ -72,7 +79,10 @@ public final class NodeAgent {
   /** The end of the latest lease that arrived in time to open the gate. */
   private long untilNanos;
 
-  /** The end of the latest lease, even if it arrived too late. No arbiter's long wait begins earlier. */
+  /**
+   * The end of the latest lease, even if it arrived too late. No arbiter's long wait begins
+   * earlier.
+   */
   private long grantedNanos;
 
   private volatile long openUntilNanos;
@@ -97,7 +107,10 @@ public final class NodeAgent {
 
   private long tickedNanos;
 
-  /** A clock that stops during freezes and outages, so that they do not count as another node's unreachability. */
+  /**
+   * A clock that stops during freezes and outages, so that they do not count as another node's
+   * unreachability.
+   */
   private long runningNanos;
 
   private final Map<ClusterNode, Long> unreachableSinceNanos = new HashMap<>();
@@ -105,7 +118,9 @@ public final class NodeAgent {
   /** When the node's own epoch last answered. */
   private long answeredNanos;
 
-  /** The node reports its latest outage until this time, so that the next leader learns of it too. */
+  /**
+   * The node reports its latest outage until this time, so that the next leader learns of it too.
+   */
   private long reconnectedByNanos;
 
   /**
@@ -143,14 +158,17 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if a singleton may start. A node that Pekko has downed or removed may still run the singleton until that node is expelled.
+   * Returns true if a singleton may start. A node that Pekko has downed or removed may still run
+   * the singleton until that node is expelled.
    */
   public boolean mayStart(long nowNanos) {
     return mayRun(nowNanos) && departed.isEmpty();
   }
 
   /**
-   * Returns true if a shard may start. Shards do not wait for a departed node that has only singletons left. They wait for overdue entities even before the removal, because the shard coordinator can learn of a removal before this node does.
+   * Returns true if a shard may start. Shards do not wait for a departed node that has only
+   * singletons left. They wait for overdue entities even before the removal, because the shard
+   * coordinator can learn of a removal before this node does.
    */
   public boolean mayStartShard(long nowNanos) {
     return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
@@ -225,10 +243,12 @@ public final class NodeAgent {
   }
 
   /**
-   * Terminates this node if it runs no work and most Cluster nodes with an arbiter have quarantined it.
+   * Terminates this node if it runs no work and most Cluster nodes with an arbiter have quarantined
+   * it.
    *
    * @param arbiters the addresses of the processes with a member of the coordination group
-   * @param isConnected tests whether an address has a direct connection, which a quarantine does not affect
+   * @param isConnected tests whether an address has a direct connection, which a quarantine does
+   *     not affect
    */
   public void endIfShutOut(Set<String> arbiters, Predicate<String> isConnected) {
     if (state != State.STOPPED && state != State.WAITING) {
@@ -321,7 +341,10 @@ public final class NodeAgent {
     return runningNanos - sinceNanos >= configured.stopAfterNanos();
   }
 
-  /** A long pause counts as lacking a lease, because the arbiter may resolve a cut before the node stops. */
+  /**
+   * A long pause counts as lacking a lease, because the arbiter may resolve a cut before the node
+   * stops.
+   */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
   }
@@ -364,14 +387,18 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if an expulsion arrives before the removal margin has passed. An arbiter before 0.5.0 ignores the margin, and expels a busy node that has left as {@code DOWNED}. This node then waits for the margin itself; later verdicts repeat the expulsion.
+   * Returns true if an expulsion arrives before the removal margin has passed. An arbiter before
+   * 0.5.0 ignores the margin, and expels a busy node that has left as {@code DOWNED}. This node
+   * then waits for the margin itself; later verdicts repeat the expulsion.
    */
   private boolean isEarly(Expulsion expulsion, long nowNanos) {
     return expulsion.cause() == Cause.DOWNED
         && marginEndNanos.getOrDefault(expulsion.node(), nowNanos) - nowNanos > 0;
   }
 
-  /** Extends the lease. The gate stays open somewhat longer, which every arbiter's wait allows for. */
+  /**
+   * Extends the lease. The gate stays open somewhat longer, which every arbiter's wait allows for.
+   */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {
       grantedNanos = endNanos;
@@ -390,7 +417,10 @@ public final class NodeAgent {
   }
 
   /**
-   * Terminates the node if it should restart in the other epoch. An unrelated epoch may be obsolete, so it must not terminate the node during an ordinary election. A process with a member of the node's own epoch keeps running: that group may need the member, and a restart would change nothing.
+   * Terminates the node if it should restart in the other epoch. An unrelated epoch may be
+   * obsolete, so it must not terminate the node during an ordinary election. A process with a
+   * member of the node's own epoch keeps running: that group may need the member, and a restart
+   * would change nothing.
    */
   private void onOtherEpoch(Relation other, long nowNanos) {
     isReplaced |= other == Relation.SUCCESSOR;
@@ -458,7 +488,10 @@ public final class NodeAgent {
     }
   }
 
-  /** Applies the Split Brain Resolver's default rule: the larger side wins, and the lowest address breaks a tie. */
+  /**
+   * Applies the Split Brain Resolver's default rule: the larger side wins, and the lowest address
+   * breaks a tie.
+   */
   private boolean isOnLosingSide() {
     List<Boolean> reached =
         members.stream()

@@ -78,13 +78,17 @@ final class ReportTracker {
     return isLate(node, times.shortWaitNanos(), nowNanos);
   }
 
-  /** Returns true if the node has not reported for its lease duration plus the long wait, and has had time to reconnect. */
+  /**
+   * Returns true if the node has not reported for its lease duration plus the long wait, and has
+   * had time to reconnect.
+   */
   boolean isSilent(ClusterNode node, long nowNanos) {
     return isLate(node, times.longWaitNanos(), nowNanos) && !mayReconnect(node, nowNanos);
   }
 
   /**
-   * Returns true if the node has not reported since {@link #restart}, and has had time to reconnect.
+   * Returns true if the node has not reported since {@link #restart}, and has had time to
+   * reconnect.
    */
   boolean isUnheard(ClusterNode node, long nowNanos) {
     return !heard.containsKey(node) && !mayReconnect(node, nowNanos);
@@ -113,7 +117,8 @@ final class ReportTracker {
   }
 
   /**
-   * Returns true if no node reports at all. The leader's own network may have failed, and an expulsion would not help, because no node could take over the work.
+   * Returns true if no node reports at all. The leader's own network may have failed, and an
+   * expulsion would not help, because no node could take over the work.
    */
   private boolean isIsolated(long nowNanos) {
     return nowNanos - lastReportNanos >= Math.max(times.shortWaitNanos(), times.gapNanos());

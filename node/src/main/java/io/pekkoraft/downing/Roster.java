@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
  * form the Cluster that the coordination group serves.
  *
- * <p>Each node is stored as an ordinary table entry. No session holds or offers its name, so a member without downing support leaves the entry unchanged. One more such entry records the epoch of the roster.
+ * <p>Each node is stored as an ordinary table entry. No session holds or offers its name, so a
+ * member without downing support leaves the entry unchanged. One more such entry records the epoch
+ * of the roster.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";
@@ -57,7 +59,10 @@ public final class Roster {
     return present == table ? this : new Roster(present);
   }
 
-  /** Returns true if this epoch has taken over the roster. Until then the roster is inherited or empty. */
+  /**
+   * Returns true if this epoch has taken over the roster. Until then the roster is inherited or
+   * empty.
+   */
   boolean belongsTo(long epoch) {
     TableEntry entry = table.entry(EPOCH);
     return entry != null && entry.holder().life() == epoch;

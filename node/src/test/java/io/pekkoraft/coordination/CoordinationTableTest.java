@@ -153,7 +153,8 @@ class CoordinationTableTest {
   }
 
   /**
-   * The index, command and result of each entry as written by version 1, whose tokens were log indexes.
+   * The index, command and result of each entry as written by version 1, whose tokens were log
+   * indexes.
    */
   private static final String[] LOG_OF_VERSION_1 = {
     "2 430104773a65011273696e676c65746f6e2f696e766f69636573001a70656b6b6f3a2f2f73686f704031302e302e"

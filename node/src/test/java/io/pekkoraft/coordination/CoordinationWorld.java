@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test fixture with one leader, whose message exchanges with sessions the test drives. They share one virtual clock in milliseconds. Proposals stay pending until {@link #commit}.
+ * A test fixture with one leader, whose message exchanges with sessions the test drives. They share
+ * one virtual clock in milliseconds. Proposals stay pending until {@link #commit}.
  */
 final class CoordinationWorld {
   static final long ELECTION_TIMEOUT = 500;

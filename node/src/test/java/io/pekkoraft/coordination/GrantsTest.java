@@ -36,7 +36,10 @@ class GrantsTest {
     assertThat(world.holds(b, "x")).isFalse();
   }
 
-  /** Lets only {@code b} ping until the leader makes a proposal, and returns the elapsed milliseconds. */
+  /**
+   * Lets only {@code b} ping until the leader makes a proposal, and returns the elapsed
+   * milliseconds.
+   */
   private long untilProposed() {
     long start = world.now;
     while (world.proposed.isEmpty() && world.now - start < 60_000) {

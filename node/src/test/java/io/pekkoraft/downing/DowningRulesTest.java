@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests when nodes pause, stop and are expelled, with the short timeouts of {@link DowningWorld}. */
+/**
+ * Tests when nodes pause, stop and are expelled, with the short timeouts of {@link DowningWorld}.
+ */
 class DowningRulesTest {
   private final DowningWorld world = new DowningWorld();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");

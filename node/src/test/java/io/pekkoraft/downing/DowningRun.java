@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the real arbiters and agents with the default times, on three voters and a fourth
- * node. Raft is modelled as one leader at a time, elected as early as its rules allow. A process of release 0.3.0 uses that release's timeouts, and neither sends nor reads newer message fields.
+ * node. Raft is modelled as one leader at a time, elected as early as its rules allow. A process of
+ * release 0.3.0 uses that release's timeouts, and neither sends nor reads newer message fields.
  */
 final class DowningRun {
   enum Kind {
@@ -67,8 +68,10 @@ final class DowningRun {
   private @Nullable String violation;
 
   /**
-   * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the reverse
-   * @param isDisorderly true if each message is delivered again one second later, just before it would be too old to matter
+   * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the
+   *     reverse
+   * @param isDisorderly true if each message is delivered again one second later, just before it
+   *     would be too old to matter
    */
   DowningRun(
       Set<Integer> older,
@@ -136,7 +139,10 @@ final class DowningRun {
     }
   }
 
-  /** Checks that no successor starts early. Older nodes are exempt if an older member could lead, since neither knows the margin. */
+  /**
+   * Checks that no successor starts early. Older nodes are exempt if an older member could lead,
+   * since neither knows the margin.
+   */
   private void checkSuccessors() {
     boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());
     for (Node node : nodes) {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tries every combination of one fault, its victim, up to two changes of the leader, both limits of
- * the clock drift, and delivery with or without late duplicates. {@link DowningRun} has the invariants.
+ * the clock drift, and delivery with or without late duplicates. {@link DowningRun} has the
+ * invariants.
  */
 @Tag("sweep")
 class DowningSearchTest {
@@ -23,10 +24,15 @@ class DowningSearchTest {
 
   private static final List<Boolean> BOTH = List.of(false, true);
 
-  /** Fault durations just below and above the times at which a node pauses, stops and is expelled. */
+  /**
+   * Fault durations just below and above the times at which a node pauses, stops and is expelled.
+   */
   private static final int[] MILLIS = {1000, 1900, 22_000, 30_000, 40_000, 60_000};
 
-  /** Returns schedules of leader changes: at the start of the fault, or just before the short wait or the pause ends. */
+  /**
+   * Returns schedules of leader changes: at the start of the fault, or just before the short wait
+   * or the pause ends.
+   */
   private static List<List<Change>> changes() {
     List<List<Change>> all = new ArrayList<>(List.of(List.of()));
     for (boolean first : BOTH) {

@@ -7,7 +7,10 @@ import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests combinations of two common events, such as a freeze during an outage, with the default settings. */
+/**
+ * Tests combinations of two common events, such as a freeze during an outage, with the default
+ * settings.
+ */
 class OrdinaryTroubleTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");

@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests which failure timers survive elections and pauses of the leader, with the default settings. */
+/**
+ * Tests which failure timers survive elections and pauses of the leader, with the default settings.
+ */
 @Tag("slow")
 class RememberedSilenceTest {
   private final DowningWorld world = DowningWorld.withDefaults();

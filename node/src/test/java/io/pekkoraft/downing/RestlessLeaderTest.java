@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that elections and short leader pauses do not prevent an expulsion. The Split Brain Resolver also ignores such pauses, and fails over after 45 s. */
+/**
+ * Tests that elections and short leader pauses do not prevent an expulsion. The Split Brain
+ * Resolver also ignores such pauses, and fails over after 45 s.
+ */
 @Tag("slow")
 class RestlessLeaderTest {
   private final DowningWorld world = DowningWorld.withDefaults();

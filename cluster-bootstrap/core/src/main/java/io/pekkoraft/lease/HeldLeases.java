@@ -9,11 +9,13 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Polls the held leases of an actor system, and reports those that have expired. Polling is needed because a holder that is cut off can detect the expiry only by its own clock.
+ * Polls the held leases of an actor system, and reports those that have expired. Polling is needed
+ * because a holder that is cut off can detect the expiry only by its own clock.
  */
 final class HeldLeases implements Extension {
   /**
-   * Well below the grace period between an expiry and the next grant, so that the holder usually learns of the loss first.
+   * Well below the grace period between an expiry and the next grant, so that the holder usually
+   * learns of the loss first.
    */
   private static final Duration INTERVAL = Duration.ofMillis(25);
 

@@ -19,7 +19,10 @@ final class LeaseSession {
   private LeaseSession() {}
 
   /**
-   * Starts the session eagerly, because the Split Brain Resolver acquires its lease only after the network has failed. The session starts on another thread to avoid a deadlock: the Cluster creates the resolver's lease during its own start, and the PekkoRaft extension may wait for the Cluster.
+   * Starts the session eagerly, because the Split Brain Resolver acquires its lease only after the
+   * network has failed. The session starts on another thread to avoid a deadlock: the Cluster
+   * creates the resolver's lease during its own start, and the PekkoRaft extension may wait for the
+   * Cluster.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the system is not configured for a group; the
    *     message names the key

@@ -106,7 +106,10 @@ public final class RaftLease extends Lease {
     lastOperation = starting.thenAccept(session -> started = session);
   }
 
-  /** Returns the session, or throws if it failed to start. Operations run only after the start has finished. */
+  /**
+   * Returns the session, or throws if it failed to start. Operations run only after the start has
+   * finished.
+   */
   private Session session() {
     return Objects.requireNonNull(starting.getNow(null), "the session has not started");
   }
@@ -282,7 +285,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Handles a refusal. If the holder has the same owner name, it is an earlier run of this process whose lease will expire, so the request is retried.
+   * Handles a refusal. If the holder has the same owner name, it is an earlier run of this process
+   * whose lease will expire, so the request is retried.
    */
   private CompletionStage<?> refused(Acquisition acquisition, String owner) {
     long pause = Math.min(TimeUnit.MILLISECONDS.toNanos(200), timeoutNanos / 10);
@@ -293,7 +297,9 @@ public final class RaftLease extends Lease {
     return heldBy(acquisition, owner);
   }
 
-  /** Retries the request, or reports the previous refusal if the deadline passed during the pause. */
+  /**
+   * Retries the request, or reports the previous refusal if the deadline passed during the pause.
+   */
   private CompletionStage<?> requestAgain(Acquisition acquisition, String owner) {
     long remaining = remaining(acquisition);
     return remaining > 0 ? request(acquisition, remaining) : heldBy(acquisition, owner);
@@ -375,7 +381,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Releases a grant that the session may still hold, and would otherwise renew forever. Retries until the release is confirmed or the lease is acquired again.
+   * Releases a grant that the session may still hold, and would otherwise renew forever. Retries
+   * until the release is confirmed or the lease is acquired again.
    *
    * @param calls the number of acquire calls so far; a further call cancels the retries
    */
@@ -446,7 +453,9 @@ public final class RaftLease extends Lease {
       result.complete(true);
     }
 
-    /** Notifies the listener of a loss, at most once and only if the caller was granted the lease. */
+    /**
+     * Notifies the listener of a loss, at most once and only if the caller was granted the lease.
+     */
     private void notifyOfLoss(boolean wasGranted) {
       String lost = wasGranted ? takeLossCause() : null;
       if (lost == null) {

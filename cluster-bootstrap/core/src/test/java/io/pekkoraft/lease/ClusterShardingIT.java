@@ -31,8 +31,7 @@ class ClusterShardingIT {
   @TempDir Path temp;
 
   @Test
-  void a_shard_runs_on_the_lease_holder_and_moves_when_that_system_terminates()
-      throws Exception {
+  void a_shard_runs_on_the_lease_holder_and_moves_when_that_system_terminates() throws Exception {
     try (StockSystems systems =
         StockSystems.start(
             3,

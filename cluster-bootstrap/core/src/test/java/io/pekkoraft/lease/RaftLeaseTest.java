@@ -107,7 +107,8 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_unknown_outcome_fails_the_acquisition_and_releases_the_lease_with_retries() throws Exception {
+  void an_unknown_outcome_fails_the_acquisition_and_releases_the_lease_with_retries()
+      throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().complete(new Acquired.Unknown("no leader is heard"));
     assertThatThrownBy(() -> result(acquired))

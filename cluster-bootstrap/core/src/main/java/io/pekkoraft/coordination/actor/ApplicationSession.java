@@ -120,7 +120,9 @@ public final class ApplicationSession implements Session {
       this.offer = offer;
     }
 
-    /** Releases the name if the callback throws, because it would otherwise stay held but unused. */
+    /**
+     * Releases the name if the callback throws, because it would otherwise stay held but unused.
+     */
     private void callOrGiveBack(long token, Runnable callback) {
       call(
           () -> {

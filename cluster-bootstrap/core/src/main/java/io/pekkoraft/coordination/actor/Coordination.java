@@ -49,9 +49,12 @@ public final class Coordination {
   /**
    * Starts the session and the coordinator. Call this once per actor system and group.
    *
-   * @param addresses supplies the known addresses of the members, as {@code pekko://system@host:port}, and must be thread-safe. The session asks these members about later ones
+   * @param addresses supplies the known addresses of the members, as {@code
+   *     pekko://system@host:port}, and must be thread-safe. The session asks these members about
+   *     later ones
    * @param hosted this process's member, or null in a client
-   * @param begin receives the session id before the session starts, and returns the boot ids of earlier runs at the same address that have certainly ended
+   * @param begin receives the session id before the session starts, and returns the boot ids of
+   *     earlier runs at the same address that have certainly ended
    * @return the session, which lives as long as the actor system
    * @throws IllegalStateException if the remoting settings would lose messages
    */
@@ -99,7 +102,10 @@ public final class Coordination {
     return new ApplicationSession(system, session);
   }
 
-  /** Maps Pekko's default version to the empty string, to match older releases, which send no version. */
+  /**
+   * Maps Pekko's default version to the empty string, to match older releases, which send no
+   * version.
+   */
   private static String appVersion(ActorSystem<?> system) {
     String version = system.settings().config().getString("pekko.cluster.app-version");
     return version.equals("0.0.0")

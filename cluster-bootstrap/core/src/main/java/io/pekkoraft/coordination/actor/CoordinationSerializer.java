@@ -28,7 +28,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Serializes {@link Ping} and {@link CoordinatorReply} as a {@link Frame} with the magic {@code 'S'} and version 2. The first byte of the body is the message type. {@code docs/format.md} lists the fields.
+ * Serializes {@link Ping} and {@link CoordinatorReply} as a {@link Frame} with the magic {@code
+ * 'S'} and version 2. The first byte of the body is the message type. {@code docs/format.md} lists
+ * the fields.
  */
 public final class CoordinationSerializer extends FrameSerializer {
   static final int MAX_VERSION_BYTES = 256;
@@ -36,7 +38,9 @@ public final class CoordinationSerializer extends FrameSerializer {
   private static final byte PING = 1;
   private static final byte REPLY = 2;
 
-  /** The limit on list sizes. Offered and acquired names can each have a held and a released grant. */
+  /**
+   * The limit on list sizes. Offered and acquired names can each have a held and a released grant.
+   */
   private static final int MAX_GRANTS = 4 * MAX_SESSION_NAMES;
 
   private static final int MIN_ELEMENT_BYTES = 2;
@@ -193,7 +197,9 @@ public final class CoordinationSerializer extends FrameSerializer {
         Fields.readCounter(input, "time to live"));
   }
 
-  /** Omits the address from the path if it is the session's own address, which is the common case. */
+  /**
+   * Omits the address from the path if it is the session's own address, which is the common case.
+   */
   private static void writeInstance(Output output, Instance instance, String home) {
     writeName(output, instance.name());
     Fields.writeCounter(output, "token", instance.token());

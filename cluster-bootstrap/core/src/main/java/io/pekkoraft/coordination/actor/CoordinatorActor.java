@@ -178,7 +178,10 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     return this;
   }
 
-  /** Looks a session up by its path, which stays valid across restarts. Returns null if the session's name is not an address. */
+  /**
+   * Looks a session up by its path, which stays valid across restarts. Returns null if the
+   * session's name is not an address.
+   */
   private @Nullable Recipient session(SessionId id) {
     Recipient known = sessions.get(id);
     if (known == null) {

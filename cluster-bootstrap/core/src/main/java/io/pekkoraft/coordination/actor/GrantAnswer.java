@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Delivers the result of a lease request to the caller before any loss of that lease. In the opposite order, the caller would believe that it still holds the lease. The loss therefore waits for the callbacks of the result, but for at most a tenth of the time to live, because a callback may do long work under the lease.
+ * Delivers the result of a lease request to the caller before any loss of that lease. In the
+ * opposite order, the caller would believe that it still holds the lease. The loss therefore waits
+ * for the callbacks of the result, but for at most a tenth of the time to live, because a callback
+ * may do long work under the lease.
  */
 public final class GrantAnswer<T> {
   private static final int PATIENCE_DIVISOR = 10;
@@ -20,7 +23,8 @@ public final class GrantAnswer<T> {
   private final Executor callbacks;
 
   /**
-   * @param result the result of the request; the thread that completes it runs none of the caller's code
+   * @param result the result of the request; the thread that completes it runs none of the caller's
+   *     code
    */
   public GrantAnswer(ActorSystem<?> system, CompletionStage<T> result, Duration timeToLive) {
     callbacks = Completions.of(system).executor();

@@ -31,9 +31,14 @@ import scala.concurrent.ExecutionContext;
 /**
  * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
  * the singletons of this process have stopped. A member also waits for the singletons of other
- * processes that shut down, because those need a majority for their leases and their journal. If fewer than a majority of the members stay up, the member first waits a few seconds for the other hosts to begin their shutdown.
+ * processes that shut down, because those need a majority for their leases and their journal. If
+ * fewer than a majority of the members stay up, the member first waits a few seconds for the other
+ * hosts to begin their shutdown.
  *
- * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot deadlock. Passing the barrier releases no name: a name is released only when its singleton has stopped.
+ * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by
+ * looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot
+ * deadlock. Passing the barrier releases no name: a name is released only when its singleton has
+ * stopped.
  */
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
@@ -239,7 +244,10 @@ final class HandOverBarrier extends AbstractActorWithTimers {
     return awaitsAnswer || awaitsHost || (hasSeenOtherHost && isInGrace);
   }
 
-  /** Queries the other members again, and returns true if the replies so far show that a majority stays up. */
+  /**
+   * Queries the other members again, and returns true if the replies so far show that a majority
+   * stays up.
+   */
   private boolean doesMajorityStay() {
     Map<NodeId, String> known = addresses.get();
     known.values().stream()

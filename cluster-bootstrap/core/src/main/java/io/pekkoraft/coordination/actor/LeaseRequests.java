@@ -150,7 +150,8 @@ final class LeaseRequests {
         });
   }
 
-  private static void expire(Asking asked, long nowNanos, String reason, List<Runnable> notifications) {
+  private static void expire(
+      Asking asked, long nowNanos, String reason, List<Runnable> notifications) {
     asked
         .waiters()
         .removeIf(
@@ -172,11 +173,14 @@ final class LeaseRequests {
 
   /** Ends all pending requests and reports all leases as lost, because the session has ended. */
   void end(List<Runnable> notifications) {
-    asking.values().forEach(asked -> answer(asked, new Acquired.Unknown(LocalSession.ENDED), notifications));
+    asking
+        .values()
+        .forEach(asked -> answer(asked, new Acquired.Unknown(LocalSession.ENDED), notifications));
     asking.clear();
     releasing.forEach(release -> notifications.add(() -> release.result().complete(false)));
     releasing.clear();
-    held.values().forEach(lease -> notifications.add(() -> lease.lost().accept(LocalSession.ENDED)));
+    held.values()
+        .forEach(lease -> notifications.add(() -> lease.lost().accept(LocalSession.ENDED)));
     held.clear();
   }
 }

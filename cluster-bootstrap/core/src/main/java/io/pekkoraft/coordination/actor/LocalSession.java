@@ -219,7 +219,12 @@ final class LocalSession implements Session {
       }
       long now = clock.getAsLong();
       result =
-          leases.release(name, owner, now + RequestQueue.bounded(timeout).toNanos(), now, pendingNotifications);
+          leases.release(
+              name,
+              owner,
+              now + RequestQueue.bounded(timeout).toNanos(),
+              now,
+              pendingNotifications);
     }
     nudge.run();
     return result;
@@ -249,7 +254,8 @@ final class LocalSession implements Session {
   // --- calls from the session actor
 
   /**
-   * @param complete true to include the full state, for a coordinator that may not know this session
+   * @param complete true to include the full state, for a coordinator that may not know this
+   *     session
    */
   synchronized Ping ping(boolean complete) {
     return holding.ping(clock.getAsLong(), complete);

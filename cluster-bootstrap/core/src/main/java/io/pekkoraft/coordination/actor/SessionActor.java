@@ -32,7 +32,10 @@ final class SessionActor extends AbstractBehavior<Object> {
   /** After this many ping intervals without a reply, the session pings all coordinators again. */
   private static final int MAX_UNANSWERED_INTERVALS = 3;
 
-  /** The lack of a coordinator is logged after this many election timeouts, which allows for an election under load. */
+  /**
+   * The lack of a coordinator is logged after this many election timeouts, which allows for an
+   * election under load.
+   */
   private static final int SILENT_ELECTION_TIMEOUTS = 10;
 
   /** Changes within this time are batched into one ping. */
@@ -110,10 +113,12 @@ final class SessionActor extends AbstractBehavior<Object> {
       case TICK -> {
         tell(session.tick());
         long quietNanos = clock.monotonicNanos() - answeredNanos;
-        if (coordinator != null && quietNanos > MAX_UNANSWERED_INTERVALS * settings.pingInterval().toNanos()) {
+        if (coordinator != null
+            && quietNanos > MAX_UNANSWERED_INTERVALS * settings.pingInterval().toNanos()) {
           coordinator = null;
         }
-        if (!isSilent && quietNanos > SILENT_ELECTION_TIMEOUTS * settings.electionTimeout().toNanos()) {
+        if (!isSilent
+            && quietNanos > SILENT_ELECTION_TIMEOUTS * settings.electionTimeout().toNanos()) {
           isSilent = true;
           LOG.info("no coordinator answers; the last one was at {}", leader);
         }
@@ -171,7 +176,10 @@ final class SessionActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** Requests the member list from the leader once per election timeout, or from all members while no leader is known. */
+  /**
+   * Requests the member list from the leader once per election timeout, or from all members while
+   * no leader is known.
+   */
   private void lookUpMembers() {
     long now = clock.monotonicNanos();
     if (coordinator == null) {

@@ -4,8 +4,8 @@
  * io.pekkoraft.coordination.actor.Coordination}.
  *
  * <p>The protocol itself is in the module {@code node}, so that the test kit can simulate it. These
- * classes cannot move to that module, because they implement {@link io.pekkoraft.session.Session}, which is
- * released in the jar of this module.
+ * classes cannot move to that module, because they implement {@link io.pekkoraft.session.Session},
+ * which is released in the jar of this module.
  */
 @InternalApi
 @NullMarked

@@ -31,7 +31,9 @@ final class AgentActor extends AbstractBehavior<Object> {
   private static final int MAX_UNANSWERED = 2;
 
   /**
-   * Announces that the node is shutting down. The future completes when the log has recorded the resignation, or when the wait times out. A downed node first stops its entities and singletons, because Pekko does not wait for them.
+   * Announces that the node is shutting down. The future completes when the log has recorded the
+   * resignation, or when the wait times out. A downed node first stops its entities and singletons,
+   * because Pekko does not wait for them.
    *
    * @param limitNanos how long an idle node waits for a leader
    */
@@ -142,7 +144,9 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Returns true while the shutdown should wait for the expulsion. An idle node waits even through an election: without its resignation, the other nodes would assume that it is busy, and start no actors during the removal margin.
+   * Returns true while the shutdown should wait for the expulsion. An idle node waits even through
+   * an election: without its resignation, the other nodes would assume that it is busy, and start
+   * no actors during the removal margin.
    */
   private boolean awaitsExpulsion(Resign request, long now) {
     boolean isIdle = agent.resigned() == Expulsion.Cause.LEFT && !agent.hasAbortedWork();
@@ -179,7 +183,9 @@ final class AgentActor extends AbstractBehavior<Object> {
     return onTick();
   }
 
-  /** Answers lease requests on this actor, so that all earlier Cluster events have been processed. */
+  /**
+   * Answers lease requests on this actor, so that all earlier Cluster events have been processed.
+   */
   private Behavior<Object> answerLeases() {
     long now = clock.monotonicNanos();
     gate.answerLeases(agent.mayStart(now), agent.mayStartShard(now), now);

@@ -126,7 +126,9 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** Looks up the leader only while reports need relaying, which a healthy Cluster does not need. */
+  /**
+   * Looks up the leader only while reports need relaying, which a healthy Cluster does not need.
+   */
   private void askForStatus() {
     if (needsLeader) {
       group.status().thenAccept(getContext().getSelf()::tell);
@@ -146,7 +148,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Requests the leadership if the leader ignores reports. A leader of an older release, or with downing off, would otherwise leave all nodes without leases.
+   * Requests the leadership if the leader ignores reports. A leader of an older release, or with
+   * downing off, would otherwise leave all nodes without leases.
    */
   private void takeOverIfUnanswered(RaftStatus own) {
     String address = leaderAddress();

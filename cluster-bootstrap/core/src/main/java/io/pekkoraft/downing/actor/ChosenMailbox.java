@@ -27,7 +27,8 @@ import scala.jdk.javaapi.CollectionConverters;
  *
  * <p>Pekko overwrites the mailbox in an actor's {@code Props} with that of the deployment. The
  * application's {@code Props} survive only in the closure that creates the shard or the singleton's
- * manager. Calling that closure would run the application's factory again, so its fields are read. If these internals of Pekko change, the actor gets the default mailbox.
+ * manager. Calling that closure would run the application's factory again, so its fields are read.
+ * If these internals of Pekko change, the actor gets the default mailbox.
  */
 final class ChosenMailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -37,7 +38,10 @@ final class ChosenMailbox {
   private static final String INTERNAL = "pekko.actor.internal-dispatcher";
   private static final String SAME_AS_PARENT = "..";
 
-  /** The search depth. The {@code Props} of an entity are in a closure nested in the shard's closure. */
+  /**
+   * The search depth. The {@code Props} of an entity are in a closure nested in the shard's
+   * closure.
+   */
   private static final int DEPTH = 3;
 
   private final Map<ActorPath, String> byRegion = new ConcurrentHashMap<>();
@@ -45,7 +49,9 @@ final class ChosenMailbox {
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
   /**
-   * Registers the id of {@code DispatcherSelector.sameAsParent} as an alias of the shards' dispatcher, which singleton managers also use by default. Pekko does not resolve that id for an actor whose deployment names a mailbox.
+   * Registers the id of {@code DispatcherSelector.sameAsParent} as an alias of the shards'
+   * dispatcher, which singleton managers also use by default. Pekko does not resolve that id for an
+   * actor whose deployment names a mailbox.
    */
   static void resolveSameAsParent(ActorSystem system) {
     Config config = system.settings().config();

@@ -92,7 +92,9 @@ public final class Downing {
   }
 
   /**
-   * Returns true if entities and singletons may handle a message now, which implies that the node is not expelled. Always true in a process that needs no node lease. Thread-safe once the coordination has started.
+   * Returns true if entities and singletons may handle a message now, which implies that the node
+   * is not expelled. Always true in a process that needs no node lease. Thread-safe once the
+   * coordination has started.
    */
   public static boolean mayRun(ActorSystem<?> system) {
     return Gate.of(system).isOpenOrUnused();

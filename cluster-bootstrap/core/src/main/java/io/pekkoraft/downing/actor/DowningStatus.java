@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts this node's pauses, and the network cuts and expulsions that its agent or arbiter reports. Thread-safe.
+ * Logs and counts this node's pauses, and the network cuts and expulsions that its agent or arbiter
+ * reports. Thread-safe.
  */
 public final class DowningStatus implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -106,7 +107,8 @@ public final class DowningStatus implements Extension {
   }
 
   /**
-   * @param links describes the broken links; empty unless this process leads and a cut has outlasted {@code heal-within}
+   * @param links describes the broken links; empty unless this process leads and a cut has
+   *     outlasted {@code heal-within}
    */
   synchronized void cut(String links, boolean isStuck) {
     if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {

@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets entities and singletons run only while the node holds its lease. The gate controls all {@link GatedMailbox}es and {@link LocalLease}s of an actor system, and is closed until the agent has started. Thread-safe.
+ * Lets entities and singletons run only while the node holds its lease. The gate controls all
+ * {@link GatedMailbox}es and {@link LocalLease}s of an actor system, and is closed until the agent
+ * has started. Thread-safe.
  */
 final class Gate implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -128,7 +130,10 @@ final class Gate implements Extension {
     return hasGivenUp() && !stop.isReplaced(actor);
   }
 
-  /** Stops the actor by force, because the closed gate would block any further message that it needs to stop. */
+  /**
+   * Stops the actor by force, because the closed gate would block any further message that it needs
+   * to stop.
+   */
   void stopAfterThisMessage(ActorRef actor) {
     system.classicSystem().stop(actor);
   }
@@ -138,7 +143,9 @@ final class Gate implements Extension {
     return present != State.RUNNING && present != State.PAUSED;
   }
 
-  /** Returns true if the actor may handle a message now. Otherwise it is woken when the gate opens. */
+  /**
+   * Returns true if the actor may handle a message now. Otherwise it is woken when the gate opens.
+   */
   boolean admits(ActorRef actor) {
     if (isOpen.getAsBoolean()) {
       return true;
@@ -173,7 +180,10 @@ final class Gate implements Extension {
     }
   }
 
-  /** Warns once that the include changes the store of remembered entities, which drops those in the default store. */
+  /**
+   * Warns once that the include changes the store of remembered entities, which drops those in the
+   * default store.
+   */
   void warnOfRememberedEntities() {
     String store = "pekko.cluster.sharding.remember-entities-store";
     if (SettingOrigins.isIncluded(system.settings().config(), store)
@@ -233,7 +243,10 @@ final class Gate implements Extension {
     return held.containsKey(name) && isOpen.getAsBoolean();
   }
 
-  /** Grants pending requests. A request is refused only at its deadline, because Pekko logs an error for each refusal. */
+  /**
+   * Grants pending requests. A request is refused only at its deadline, because Pekko logs an error
+   * for each refusal.
+   */
   synchronized void answerLeases(boolean toSingletons, boolean toShards, long nowNanos) {
     new HashMap<>(wanted)
         .forEach(
@@ -264,7 +277,10 @@ final class Gate implements Extension {
     held.clear();
   }
 
-  /** Suppresses the entities' stop messages, whose handlers could overwrite the state of successors on other nodes. */
+  /**
+   * Suppresses the entities' stop messages, whose handlers could overwrite the state of successors
+   * on other nodes.
+   */
   void onReplaced() {
     stop.skipHandOffs();
   }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Rejects a configuration that overrides essential settings of {@code pekko-raft-cluster.conf}, and logs the settings that this file changes.
+ * Rejects a configuration that overrides essential settings of {@code pekko-raft-cluster.conf}, and
+ * logs the settings that this file changes.
  */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -64,7 +65,10 @@ final class GateCheck {
         "Pekko would be slow to remove an expelled node");
   }
 
-  /** Logs the effects of the include, because it overrides earlier settings and the defaults of other libraries. */
+  /**
+   * Logs the effects of the include, because it overrides earlier settings and the defaults of
+   * other libraries.
+   */
   static void announceInclude(ActorSystem<?> system) {
     Config config = system.settings().config();
     for (String key : hiddenDeployments(system)) {
@@ -106,7 +110,10 @@ final class GateCheck {
         .toList();
   }
 
-  /** Returns the deployment keys ending in {@code **} whose mailbox or dispatcher is overridden by a gated entry. */
+  /**
+   * Returns the deployment keys ending in {@code **} whose mailbox or dispatcher is overridden by a
+   * gated entry.
+   */
   static List<String> hiddenDeployments(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
     Config config = system.settings().config();

@@ -17,7 +17,8 @@ import scala.Option;
 
 /**
  * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
- * node holds its lease. When the node stops waiting for a lease, Pekko's stop message overtakes the queued messages.
+ * node holds its lease. When the node stops waiting for a lease, Pekko's stop message overtakes the
+ * queued messages.
  */
 public final class GatedMailbox
     implements MailboxType, ProducesMessageQueue<GatedMailbox.GatedQueue> {
@@ -52,14 +53,18 @@ public final class GatedMailbox
   }
 
   /**
-   * Returns true for the child of a singleton manager that tracks the oldest node. The deployment for singletons matches this child, but it must not pause: a manager with stale information asks the wrong node for the handover, and starts a second instance.
+   * Returns true for the child of a singleton manager that tracks the oldest node. The deployment
+   * for singletons matches this child, but it must not pause: a manager with stale information asks
+   * the wrong node for the handover, and starts a second instance.
    */
   private static boolean tracksOldestMember(ActorRef actor) {
     return LocalWork.className(actor).startsWith(ChosenMailbox.MANAGER + "$");
   }
 
   /**
-   * Returns true for Sharding's helper actors, which the deployment for entities also matches. Pausing them could make the shard time out, and stopping them would leave a handoff unanswered. The shard coordinator is excluded: it has no lease, so it needs the gate.
+   * Returns true for Sharding's helper actors, which the deployment for entities also matches.
+   * Pausing them could make the shard time out, and stopping them would leave a handoff unanswered.
+   * The shard coordinator is excluded: it has no lease, so it needs the gate.
    */
   private static boolean servesShard(ActorRef actor) {
     String type = LocalWork.className(actor);
@@ -74,7 +79,10 @@ public final class GatedMailbox
     /** A stop message that waits in {@link #messages}. */
     private volatile @Nullable Envelope stop;
 
-    /** A stop message that was delivered early, and is skipped when it reaches the head of the queue. */
+    /**
+     * A stop message that was delivered early, and is skipped when it reaches the head of the
+     * queue.
+     */
     private @Nullable Envelope passed;
 
     private GatedQueue(Gate gate, ActorRef owner, MessageQueue messages) {
@@ -95,7 +103,10 @@ public final class GatedMailbox
       gate.onArrival();
     }
 
-    /** Recognizes a stop message by its sender. Shards and managers forward all other messages with the original sender. */
+    /**
+     * Recognizes a stop message by its sender. Shards and managers forward all other messages with
+     * the original sender.
+     */
     private boolean sendsStopMessages(ActorRef sender) {
       if (!(sender instanceof ActorRefWithCell)) {
         return false; // Asking for the path of a temporary actor would register it.

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Derives the liveness of a node from the connection to its address. Boot ids distinguish successive processes at one address. */
+/**
+ * Derives the liveness of a node from the connection to its address. Boot ids distinguish
+ * successive processes at one address.
+ */
 final class NodeLiveness {
   private final ToLongFunction<String> bootIdAt;
   private final Predicate<String> refuses;

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the entities and singletons of a node by their stop messages, and kills those that remain
- * at a deadline. Mailboxes call {@link #isReplaced} and {@link #onStopped}; all other calls come from the agent's actor.
+ * at a deadline. Mailboxes call {@link #isReplaced} and {@link #onStopped}; all other calls come
+ * from the agent's actor.
  *
  * <p>A singleton's manager sends the stop message when it loses its lease. A shard would kill its
  * entities instead, so it is first told to hand them off.
@@ -38,7 +39,10 @@ final class OrderlyStop {
   /** The lease-loss callbacks of the shards that are handing off. */
   private final List<Runnable> shards = new ArrayList<>();
 
-  /** All leases ever granted to singleton managers. In a handover, a singleton runs on after its lease is released. */
+  /**
+   * All leases ever granted to singleton managers. In a handover, a singleton runs on after its
+   * lease is released.
+   */
   private final Set<String> singletons = new HashSet<>();
 
   private long deadlineNanos;
@@ -112,12 +116,17 @@ final class OrderlyStop {
     }
   }
 
-  /** Stops the actors on another thread. There can be millions, and the caller must keep requesting a lease. */
+  /**
+   * Stops the actors on another thread. There can be millions, and the caller must keep requesting
+   * a lease.
+   */
   private void kill(List<ActorRef> actors) {
     system.executionContext().execute(() -> actors.forEach(system.classicSystem()::stop));
   }
 
-  /** Sends Sharding's internal handoff message by reflection, because Sharding is not a dependency. */
+  /**
+   * Sends Sharding's internal handoff message by reflection, because Sharding is not a dependency.
+   */
   private void handOff(ActorRef shard) {
     try {
       ClassLoader loader =

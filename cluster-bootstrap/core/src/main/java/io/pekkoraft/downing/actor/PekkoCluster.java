@@ -203,7 +203,9 @@ final class PekkoCluster implements ClusterMembership {
           system
               .scheduler()
               .scheduleOnce(
-                  SELF_DOWN_DELAY, () -> cluster.down(cluster.selfAddress()), system.executionContext());
+                  SELF_DOWN_DELAY,
+                  () -> cluster.down(cluster.selfAddress()),
+                  system.executionContext());
       return;
     }
     expelledAddresses.add(node.address());
@@ -254,9 +256,13 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   /**
-   * Quarantines an expelled node early; Pekko would do so only at its removal. Otherwise a shard coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s for the expelled node's reply.
+   * Quarantines an expelled node early; Pekko would do so only at its removal. Otherwise a shard
+   * coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s
+   * for the expelled node's reply.
    *
-   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. It is therefore applied only by a process that can still send the verdict: one with an arbiter and a direct connection to the node.
+   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. It is therefore
+   * applied only by a process that can still send the verdict: one with an arbiter and a direct
+   * connection to the node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

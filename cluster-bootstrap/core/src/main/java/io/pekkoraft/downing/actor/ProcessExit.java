@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
  * <p>Pekko's {@code exit-jvm} cannot be set for this, because it also ends a JVM that runs tests.
- * Like that setting, this class waits for the actor system only until the last shutdown phase times out. A blocked actor can prevent termination, and so can Pekko's remoting while a link is cut.
+ * Like that setting, this class waits for the actor system only until the last shutdown phase times
+ * out. A blocked actor can prevent termination, and so can Pekko's remoting while a link is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -46,7 +47,8 @@ final class ProcessExit {
   }
 
   /**
-   * Returns true if the actor system's lifetime is tied to the JVM's, and the application has not set {@code exit-jvm}.
+   * Returns true if the actor system's lifetime is tied to the JVM's, and the application has not
+   * set {@code exit-jvm}.
    */
   static boolean isWanted(Config config) {
     return SettingOrigins.isDefault(config, SHUTDOWN + "exit-jvm")

@@ -10,8 +10,9 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does the work, and starts without this class,
- * because it also runs beside the Split Brain Resolver during a rolling switch.
+ * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does
+ * the work, and starts without this class, because it also runs beside the Split Brain Resolver
+ * during a rolling switch.
  */
 public final class RaftDowningProvider extends DowningProvider {
 
@@ -31,7 +32,10 @@ public final class RaftDowningProvider extends DowningProvider {
   }
 
   /**
-   * Returns a short margin, so that Sharding's replicator learns of a removal before the shard coordinator does. Otherwise the coordinator's next write waits for the removed node. Safety needs no margin here, because shards and singletons get their leases only after the removed node is expelled.
+   * Returns a short margin, so that Sharding's replicator learns of a removal before the shard
+   * coordinator does. Otherwise the coordinator's next write waits for the removed node. Safety
+   * needs no margin here, because shards and singletons get their leases only after the removed
+   * node is expelled.
    */
   @Override
   public FiniteDuration downRemovalMargin() {

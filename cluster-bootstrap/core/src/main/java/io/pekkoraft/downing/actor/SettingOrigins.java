@@ -4,7 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 
-/** Determines whether a setting comes from the defaults, from {@code pekko-raft-cluster.conf}, or from the application. */
+/**
+ * Determines whether a setting comes from the defaults, from {@code pekko-raft-cluster.conf}, or
+ * from the application.
+ */
 final class SettingOrigins {
   static final String INCLUDE = "pekko-raft-cluster.conf";
   private static final String NESTED = "pekko-raft-application.conf";

@@ -17,11 +17,16 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node that hosts a Raft member in the Cluster until the nodes that shut down with it have stopped
- * their entities, and then their singletons. When all nodes are stopped at once, the quickest would
- * otherwise take the journal and the leases away from actors that are still finishing their work.
+ * Keeps a node that hosts a Raft member in the Cluster until the nodes that shut down with it have
+ * stopped their entities, and then their singletons. When all nodes are stopped at once, the
+ * quickest would otherwise take the journal and the leases away from actors that are still
+ * finishing their work.
  *
- * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the start of its shutdown until those actors have stopped. It removes its own marker before it waits for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko stops those actors, and is limited by that phase's timeout. Adding a new phase would override the application's phase order.
+ * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the
+ * start of its shutdown until those actors have stopped. It removes its own marker before it waits
+ * for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko
+ * stops those actors, and is limited by that phase's timeout. Adding a new phase would override the
+ * application's phase order.
  */
 final class ShutdownBarrier {
   /** Entities may block the default dispatcher. */
@@ -72,7 +77,8 @@ final class ShutdownBarrier {
   }
 
   /**
-   * @param percent the share of the phase's timeout to wait. Reaching the timeout would abort a shutdown with {@code recover = off}
+   * @param percent the share of the phase's timeout to wait. Reaching the timeout would abort a
+   *     shutdown with {@code recover = off}
    */
   private void addTo(String phase, int percent, Runnable beforeWait) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);

@@ -7,7 +7,10 @@ import io.pekkoraft.coordination.SessionId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests which coordinators a session trusts when the local member is in epoch 5 and knows only member b. */
+/**
+ * Tests which coordinators a session trusts when the local member is in epoch 5 and knows only
+ * member b.
+ */
 class OwnGroupTest {
   private final OwnGroup own = new OwnGroup(() -> 5, "b"::equals);
 

@@ -28,7 +28,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the members a, b and c of a coordination group, and optional clients. Each has its own actor system and uses Artery. The members keep their logs on disk.
+ * Runs the members a, b and c of a coordination group, and optional clients. Each has its own actor
+ * system and uses Artery. The members keep their logs on disk.
  */
 final class Processes implements AutoCloseable {
 

@@ -48,7 +48,10 @@ class GateTest {
   private final Gate gate = Gate.of(kit.system());
   private volatile boolean open;
 
-  /** Counts two checks of the gate, in dequeue and hasMessages, after which the dispatcher leaves the actor idle. */
+  /**
+   * Counts two checks of the gate, in dequeue and hasMessages, after which the dispatcher leaves
+   * the actor idle.
+   */
   private final CountDownLatch refusals = new CountDownLatch(2);
 
   private static final class Stashing extends AbstractActorWithStash {

@@ -177,7 +177,10 @@ final class GatedSystems implements AutoCloseable {
     return directory.resolve("n" + node);
   }
 
-  /** Returns an actor that records where it runs. A timer keeps it active even on a node that is cut off. */
+  /**
+   * Returns an actor that records where it runs. A timer keeps it active even on a node that is cut
+   * off.
+   */
   private Behavior<String> recording(String name, int node) {
     return Behaviors.withTimers(
         timers -> {

@@ -7,7 +7,10 @@ import io.pekkoraft.downing.ClusterNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Uses a fake transport that, like the real one, reports a refused connection until it connects again. */
+/**
+ * Uses a fake transport that, like the real one, reports a refused connection until it connects
+ * again.
+ */
 class NodeLivenessTest {
   private final ClusterNode first = new ClusterNode("a", 1);
   private final ClusterNode restarted = new ClusterNode("a", 2);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Downing can leave only a minority of the Cluster running, but Sharding's coordinator writes its state only to
- * the oldest nodes: by default a majority and three more.
+ * Downing can leave only a minority of the Cluster running, but Sharding's coordinator writes its
+ * state only to the oldest nodes: by default a majority and three more.
  */
 @Tag("downing")
 class SurvivingMinorityIT {

@@ -106,7 +106,10 @@ class ChosenPropsIT {
     return handled.get(0);
   }
 
-  /** The remember-entities store and the classic entity need a deque, which the typed entities' mailbox lacks. */
+  /**
+   * The remember-entities store and the classic entity need a deque, which the typed entities'
+   * mailbox lacks.
+   */
   @Test
   void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
     ActorRef region =

@@ -82,7 +82,8 @@ class ClusterIncludeTest {
     "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off, false",
     "pekko.jvm-shutdown-hooks = off, false"
   })
-  void a_downed_process_exits_unless_the_shutdown_settings_prevent_it(String setting, boolean exits) {
+  void a_downed_process_exits_unless_the_shutdown_settings_prevent_it(
+      String setting, boolean exits) {
     assertThat(ProcessExit.isWanted(load(INCLUDE + setting))).isEqualTo(exits);
   }
 

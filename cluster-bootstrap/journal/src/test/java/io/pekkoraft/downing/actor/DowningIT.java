@@ -106,7 +106,9 @@ class DowningIT {
   }
 
   /**
-   * Pekko's manager releases its lease when a handover begins, while the singleton still runs. A singleton configured without the lease must keep running, because its manager would not restart it.
+   * Pekko's manager releases its lease when a handover begins, while the singleton still runs. A
+   * singleton configured without the lease must keep running, because its manager would not restart
+   * it.
    */
   @Test
   @Tag("slow")
@@ -309,7 +311,9 @@ class DowningIT {
   }
 
   /**
-   * Without direct connections, an early quarantine would keep the node from learning of its expulsion. Pekko quarantines the node at its removal. If the node has not been told by then, it terminates by itself.
+   * Without direct connections, an early quarantine would keep the node from learning of its
+   * expulsion. Pekko quarantines the node at its removal. If the node has not been told by then, it
+   * terminates by itself.
    */
   @Test
   @Tag("extended")
