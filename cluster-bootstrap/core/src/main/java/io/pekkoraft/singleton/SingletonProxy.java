@@ -37,6 +37,9 @@ final class SingletonProxy extends UntypedAbstractActor {
   /** All singletons of a process share a send queue, which holds 3,072 messages by default. */
   private static final int BATCH = 200;
 
+  /** Distinguishes the replies to this proxy from those that the application has requested. */
+  private static final String BATCH_ID_PREFIX = "pekko-raft-batch-";
+
   private static final Duration IDENTIFY_INTERVAL = Duration.ofMillis(500);
 
   /** The location of the instance, as the session reports it. */
@@ -109,7 +112,9 @@ final class SingletonProxy extends UntypedAbstractActor {
       handOver.tenure().tell(Tenure.Command.HAND_OVER, ActorRef.noSender());
     } else if (message instanceof Returned returned) {
       onReturned(returned);
-    } else if (message instanceof ActorIdentity identity) {
+    } else if (message instanceof ActorIdentity identity
+        && identity.correlationId() instanceof String id
+        && id.startsWith(BATCH_ID_PREFIX)) {
       onIdentity(identity);
     } else {
       forward(message, getSender());
@@ -162,7 +167,7 @@ final class SingletonProxy extends UntypedAbstractActor {
   private void requestBatch() {
     stopIdentifying();
     if (tenure != null && !backlog.isEmpty()) {
-      Identify identify = new Identify(batchNumber);
+      Identify identify = new Identify(BATCH_ID_PREFIX + batchNumber);
       tenure.tell(identify, getSelf());
       identifying =
           getContext()
@@ -189,8 +194,7 @@ final class SingletonProxy extends UntypedAbstractActor {
 
   private void onIdentity(ActorIdentity identity) {
     if (identity.getActorRef().isPresent()
-        && identity.correlationId() instanceof Long number
-        && number == batchNumber) {
+        && identity.correlationId().equals(BATCH_ID_PREFIX + batchNumber)) {
       for (int left = Math.min(BATCH, backlog.size()); left > 0; left--) {
         Waiting waiting = backlog.remove();
         counters.buffered(-1);
