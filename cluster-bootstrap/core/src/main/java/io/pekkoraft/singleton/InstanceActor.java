@@ -8,9 +8,9 @@ import org.apache.pekko.actor.ChildActorPath;
 import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.LocalActorRef;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.internal.PoisonPill$;
-import org.apache.pekko.actor.typed.internal.PoisonPillInterceptor;
 import org.apache.pekko.actor.typed.internal.adapter.PropsAdapter;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -43,7 +43,7 @@ final class InstanceActor {
     Props props =
         deployed(
             PropsAdapter.apply(
-                () -> awaitingStart(singleton, token),
+                () -> awaitingStart(singleton, token, tenure.getSelf()),
                 singleton.props(),
                 /* rethrowTypedFailure= */ true),
             parent,
@@ -87,11 +87,13 @@ final class InstanceActor {
   /**
    * Defers the behavior's setup to the first message, so that the setup also waits for the lease.
    */
-  private static <M> Behavior<M> awaitingStart(RaftSingletonActor<M> singleton, long token) {
-    Behavior<M> behavior =
+  private static Behavior<Object> awaitingStart(
+      RaftSingletonActor<?> singleton, long token, ActorRef<Object> tenure) {
+    Behavior<Object> own = singleton.behavior(token).unsafeCast();
+    Behavior<Object> behavior =
         singleton.stopMessage().isPresent()
-            ? singleton.behavior(token)
-            : Behaviors.intercept(PoisonPillInterceptor<M>::new, singleton.behavior(token));
+            ? own
+            : Behaviors.intercept(() -> new StopSignalInterceptor(tenure), own);
     return Behaviors.receive(
         (context, start) -> Behavior.validateAsInitial(Behavior.start(behavior, context)));
   }

@@ -117,7 +117,7 @@ final class InstanceQueue extends PausableQueue {
     }
   }
 
-  /** Adds the stop message. The tenure is told when the instance takes it. */
+  /** Adds the stop message. */
   void sendStop(Object message) {
     Envelope envelope = Envelope.apply(message, ActorRef.noSender(), system);
     stop = envelope;
@@ -177,7 +177,6 @@ final class InstanceQueue extends PausableQueue {
     }
     if (next == stop) {
       onBypass(next);
-      tenure.tell(Tenure.Command.STOP_TAKEN, ActorRef.noSender());
     }
     return next.sender() instanceof ViaProxy via
         ? Envelope.apply(next.message(), via.sender, system)

@@ -36,8 +36,11 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     HAND_OVER,
     /** This process has lost the singleton. */
     LOST,
-    /** The instance has taken its stop message from the queue. */
-    STOP_TAKEN,
+    /** An instance without a stop message has handled the stop signal. */
+    STOP_DEFERRED,
+    /** That instance has got a reply from its journal or state store. */
+    PROGRESS,
+    CHECK_PROGRESS,
     /** The instance has not stopped in time. */
     STOP_OVERDUE,
     STILL_STOPPING,
@@ -74,6 +77,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private boolean stopped;
   private boolean paused;
   private boolean isDraining;
+  private boolean hasProgressed;
 
   /**
    * The objects that all tenures of one singleton in this process share.
@@ -149,7 +153,9 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       case CHECK_LEASE -> checkLease();
       case HAND_OVER -> handOver();
       case LOST -> lost();
-      case STOP_TAKEN -> onStopTaken();
+      case STOP_DEFERRED -> onStopDeferred();
+      case PROGRESS -> onProgress();
+      case CHECK_PROGRESS -> checkProgress();
       case STOP_OVERDUE -> onStopOverdue();
       case STILL_STOPPING -> warn();
       case LINGER_ENDED -> Behaviors.stopped();
@@ -173,7 +179,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     if (!paused) {
       paused = true;
       local.counters().paused(queue::numberOfMessages);
-      timers.cancel(Command.STOP_OVERDUE);
+      timers.cancel(Command.CHECK_PROGRESS);
       getContext()
           .getLog()
           .warn(
@@ -198,7 +204,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       paused = false;
       local.counters().resumed();
       local.budget().reset();
-      limitDraining();
+      scheduleProgressCheck();
       getContext()
           .getLog()
           .info(
@@ -224,28 +230,40 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return lingerIfEnded();
   }
 
-  private Behavior<Object> onStopTaken() {
+  private Behavior<Object> onStopDeferred() {
     isDraining = true;
-    limitDraining();
+    hasProgressed = false;
+    scheduleProgressCheck();
+    return this;
+  }
+
+  private Behavior<Object> onProgress() {
+    hasProgressed = true;
     return this;
   }
 
   /**
-   * Starts the stop timeout, without which a rebalancing could wait forever. For example, a
-   * behavior that handles all signals ignores the stop signal, or a behavior waits for a message
-   * that the proxies keep for its successor. The timeout starts again after a pause.
+   * The interval starts again after a pause. An instance with a stop message is never checked,
+   * because it may be waiting for a future or a child whose progress is not visible here.
    */
-  private void limitDraining() {
+  private void scheduleProgressCheck() {
     if (isDraining && !paused) {
       long phaseNanos =
           CoordinatedShutdown.get(getContext().getSystem())
               .timeout(CoordinatedShutdown.PhaseClusterExiting())
               .toNanos();
-      // Pekko's instance can use that whole phase, and the rest of the shutdown after it.
-      int phases = singleton.stopMessage().isPresent() ? 2 : 1;
-      timers.startSingleTimer(
-          Command.STOP_OVERDUE, Duration.ofNanos(phaseNanos).multipliedBy(phases));
+      timers.startSingleTimer(Command.CHECK_PROGRESS, Duration.ofNanos(phaseNanos));
     }
+  }
+
+  private Behavior<Object> checkProgress() {
+    if (!hasProgressed) {
+      return onStopOverdue();
+    }
+    // The signal is repeated, because a behavior forgets it when its supervisor restarts it.
+    isDraining = false;
+    queue.sendStop(InstanceActor.stopMessage(singleton));
+    return this;
   }
 
   private Behavior<Object> onStopOverdue() {
@@ -281,7 +299,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
             token,
             phase == Phase.ABORTED || singleton.stopMessage().isEmpty()
                 ? "because it is paused or still at work"
-                : "though its stop message was sent");
+                : "though its stop message was sent. It has to stop itself, and gets no more"
+                      + " messages through a proxy");
     return this;
   }
 
@@ -289,6 +308,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     stopped = true;
     timers.cancel(Command.STILL_STOPPING);
     timers.cancel(Command.CHECK_LEASE);
+    timers.cancel(Command.CHECK_PROGRESS);
     if (phase != Phase.ACTING) {
       getContext()
           .getLog()

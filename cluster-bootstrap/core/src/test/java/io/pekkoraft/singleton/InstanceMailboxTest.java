@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import scala.Option;
 
 /** Tests how an instance starts and stops with a mailbox that the application has chosen. */
 @Tag("pekko-internals")
@@ -128,17 +130,33 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void a_handover_ends_although_the_instance_waits_for_a_reply_through_the_proxy() {
+  void a_rebalancing_waits_for_an_instance_that_needs_a_minute_after_its_stop_message() {
+    Behavior<Object> slow =
+        Behaviors.withTimers(
+            timers ->
+                Behaviors.receiveMessage(
+                    message -> {
+                      heard.add(message);
+                      timers.startSingleTimer("finished", Duration.ofMinutes(1));
+                      return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
+                    }));
     session.hold(NAME, 1);
-    ActorRef<Object> proxy =
-        startPaused(RaftSingletonActor.of(listener, "one").withStopMessage("stop"), 1);
+    startPaused(RaftSingletonActor.of(slow, "one").withStopMessage("stop"), 1);
     run(() -> session.offered(NAME).handOver(1));
-    run(() -> proxy.tell("reply"));
-    cluster.elapse(Duration.ofSeconds(19));
+    cluster.elapse(Duration.ofSeconds(59));
     assertThat(session.released).isEmpty();
-    cluster.elapse(Duration.ofSeconds(1));
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(heard).containsExactly("stop", "finished");
     assertThat(session.released).containsExactly(1L);
-    assertThat(heard).containsExactly("started", "stop");
+  }
+
+  @Test
+  void the_proxy_forwards_an_actor_identity_that_the_application_has_requested() {
+    session.hold(NAME, 1);
+    ActorRef<Object> proxy = startPaused(RaftSingletonActor.of(listener, "one"), 1);
+    ActorIdentity identity = new ActorIdentity(1L, Option.empty());
+    run(() -> proxy.tell(identity));
+    assertThat(heard).containsExactly("started", identity);
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.pekkoraft.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.session.Session;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -18,6 +20,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,20 +74,39 @@ class PersistentSingletonTest {
     return RaftSingleton.get(system).init(RaftSingletonActor.of(counter, "counter"));
   }
 
+  private ApplicationCluster start(int processes) {
+    return ApplicationTestKit.of(this::proxy)
+        .processes(processes)
+        .config("include classpath(\"pekko-raft-journal.conf\")")
+        .start();
+  }
+
+  private void fillStash(ApplicationCluster cluster, int commands) {
+    cluster.await("an instance", LIMIT, () -> !host.isEmpty());
+    work = () -> cluster.work(Duration.ofMillis(80));
+    ActorRef<String> proxy = cluster.on(host, this::proxy);
+    cluster.machine(host).run(() -> Collections.nCopies(commands, "add").forEach(proxy::tell));
+    cluster.await("the first event", LIMIT, () -> stored > 0);
+    assertThat(stored).isLessThan(10);
+  }
+
+  @Test
+  void a_handover_without_a_shutdown_waits_as_long_as_the_stash_drains() {
+    try (ApplicationCluster cluster = start(3)) {
+      fillStash(cluster, 300);
+      String first = host;
+      Session session = cluster.on(first, system -> PekkoRaft.get(system).session());
+      cluster.machine(first).run(() -> session.withdraw("singleton/counter"));
+      cluster.await("a successor", Duration.ofMinutes(1), () -> !host.equals(first));
+      assertThat(stored).isEqualTo(300);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "3, true"})
   void the_singleton_drains_its_stash_at_shutdown(int processes, boolean allStop) {
-    try (ApplicationCluster cluster =
-        ApplicationTestKit.of(this::proxy)
-            .processes(processes)
-            .config("include classpath(\"pekko-raft-journal.conf\")")
-            .start()) {
-      cluster.await("an instance", LIMIT, () -> !host.isEmpty());
-      work = () -> cluster.work(Duration.ofMillis(80));
-      ActorRef<String> proxy = cluster.on(host, this::proxy);
-      cluster.machine(host).run(() -> Collections.nCopies(80, "add").forEach(proxy::tell));
-      cluster.await("the first event", LIMIT, () -> stored > 0);
-      assertThat(stored).isLessThan(10);
+    try (ApplicationCluster cluster = start(processes)) {
+      fillStash(cluster, 80);
 
       if (allStop) {
         cluster.others(host).forEach(name -> cluster.machine(name).beginTermination(() -> {}));
