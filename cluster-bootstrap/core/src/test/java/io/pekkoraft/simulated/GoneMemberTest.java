@@ -201,24 +201,20 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_handle_at_a_removed_member_does_not_wait_for_a_leader() {
+  void a_handle_at_a_removed_member_reports_the_removal() {
     start("");
     String gone = follower();
     remove(leader(), gone);
     cluster.elapse(Duration.ofSeconds(3));
     PatientClient handle =
         cluster.on(gone, system -> new PatientClient(member(gone), ClientScheduler.of(system), 9));
-    boolean isEnd =
-        await(
-            gone,
-            () ->
-                member(gone)
-                    .whenReady(Duration.ZERO)
-                    .handle((ready, e) -> String.valueOf(e).contains("IllegalStateException")));
 
     Outcome outcome = await(gone, () -> handle.propose(new byte[1], LIMIT));
 
-    assertThat(outcome instanceof Outcome.MemberFailed).as(outcome.toString()).isEqualTo(isEnd);
+    assertThat(outcome)
+        .isInstanceOfSatisfying(
+            Outcome.NoLeader.class,
+            refusal -> assertThat(refusal.reason()).contains("was removed from the group"));
   }
 
   @Test

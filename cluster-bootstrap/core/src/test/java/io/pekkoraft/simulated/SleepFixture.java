@@ -43,6 +43,9 @@ abstract class SleepFixture {
   /** The processes whose member sleeps. */
   final Set<String> asleep = new HashSet<>();
 
+  /** The groups in which a member has slept at any time. */
+  final Set<String> groupsThatSlept = new HashSet<>();
+
   private @Nullable ApplicationCluster started;
   long messages;
   int dueTimers;
@@ -97,6 +100,9 @@ abstract class SleepFixture {
             new NodeObserver() {
               @Override
               public void sleeps(boolean now) {
+                if (now) {
+                  groupsThatSlept.add(group.group());
+                }
                 if (!group.group().equals(GROUP)) {
                   return;
                 }

@@ -150,12 +150,11 @@ class SleepTest extends SleepFixture {
   @Test
   void the_coordination_group_stays_awake() {
     ApplicationCluster cluster = start(kit("pekko-raft.sleep.except = [counts]"));
-    cluster.always("no member sleeps", asleep::isEmpty);
     for (String name : cluster.names()) {
       var unused = cluster.on(name, system -> PekkoRaft.get(system).session());
     }
     cluster.elapse(Duration.ofSeconds(10));
-    assertThat(asleep).isEmpty();
+    assertThat(groupsThatSlept).isEmpty();
   }
 
   @Test

@@ -196,12 +196,18 @@ public class ReplicationTest {
   @Test
   void a_reply_to_an_older_heartbeat_does_not_cause_a_resend() {
     RoleUnderTest leader = caughtUp();
-    leader.elapse(100);
-    leader.from(B, new io.pekkoraft.message.PeerMessage.ForwardProposal(1, 1, bytes(1)));
+    leader.beat(1);
+    long beforeAppend = leader.ports.now;
+    leader.elapse(1);
+    leader.from(B, new io.pekkoraft.message.PeerMessage.ForwardProposal(2, 1, bytes(1)));
+    leader.beat(1);
     leader.forgetSent();
-    leader.from(B, heartbeatReply(2, leader.ports.now - MILLI, 2, 2));
 
+    leader.from(B, heartbeatReply(2, beforeAppend, 2, 2));
     assertThat(leader.sentTo(B, AppendEntries.class)).isEmpty();
+
+    leader.from(B, heartbeatReply(2, leader.ports.now, 2, 2));
+    assertThat(leader.lastTo(B, AppendEntries.class).slice().lastIndex()).isEqualTo(3);
   }
 
   @Test

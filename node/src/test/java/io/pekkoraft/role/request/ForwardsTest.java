@@ -423,10 +423,13 @@ class ForwardsTest {
     forward(leader, B, 17);
     accept(leader, C);
     leader.persistAll(); // commits the entry
+    leader.beat(1);
+    leader.forgetSent();
     leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2)); // b lacks it
     assertThat(leader.lastTo(B, AppendEntries.class).placed()).containsExactly(new Placed(3, 17));
 
     leader.restart(B, 777);
+    leader.forgetSent();
     leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2));
     assertThat(leader.lastTo(B, AppendEntries.class).slice().lastIndex()).isEqualTo(3);
     assertThat(leader.lastTo(B, AppendEntries.class).placed()).isEmpty();
