@@ -55,14 +55,21 @@ public final class SampleMember {
    * @return the name of the newest snapshot's file
    */
   public static String write(Path data, String node) throws IOException, InterruptedException {
-    Founded ours = RandomJournal.FOUNDED;
-    return new SampleMember(
-            new Founded(
-                ours.group(), NodeId.of(node), ours.nodeIncarnation(), ours.configuration()))
-        .write(data);
+    return of(node).writeFiles(data, false);
   }
 
-  private String write(Path data) throws IOException, InterruptedException {
+  /** Writes the directory of a witness, whose snapshots have no files. */
+  public static void writeWitness(Path data, String node) throws IOException, InterruptedException {
+    of(node).writeFiles(data, true);
+  }
+
+  private static SampleMember of(String node) {
+    Founded ours = RandomJournal.FOUNDED;
+    return new SampleMember(
+        new Founded(ours.group(), NodeId.of(node), ours.nodeIncarnation(), ours.configuration()));
+  }
+
+  private String writeFiles(Path data, boolean isWitness) throws IOException, InterruptedException {
     Path group = data.resolve("group-" + GROUP);
     Files.createDirectories(group);
     try (Storage files = DirectoryStorage.open(data)) {
@@ -93,7 +100,7 @@ public final class SampleMember {
         journal.write(i, new LogBatch(new HardState(1, null), null, 0, List.of(last)));
         told(node, Long.class);
         if (i == SNAPSHOT_INDEX - 4 || i == SNAPSHOT_INDEX) {
-          taken.add(snapshot(files));
+          taken.add(isWitness ? snapshotWithoutState() : snapshot(files));
         }
         last =
             LogEntry.following(last.hash(), i + 1, 1, LogEntry.Kind.COMMAND, new byte[] {(byte) i});
@@ -109,6 +116,10 @@ public final class SampleMember {
     if (!expected.isInstance(told)) {
       throw new AssertionError("the journal said " + told);
     }
+  }
+
+  private SnapshotDescriptor snapshotWithoutState() {
+    return new SnapshotDescriptor(last.position(), last.hash(), founded.configuration(), "", 0, "");
   }
 
   private SnapshotDescriptor snapshot(SnapshotFiles files) throws IOException {

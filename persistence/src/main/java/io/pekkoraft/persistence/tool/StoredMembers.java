@@ -133,7 +133,8 @@ final class StoredMembers {
   List<NeededSnapshot> needed() {
     descriptors.forEach((id, descriptor) -> need(id, descriptor));
     descriptors.clear();
-    return needed;
+    // The snapshot of a witness has no file.
+    return needed.stream().filter(snapshot -> snapshot.descriptor().hasState()).toList();
   }
 
   /** Records the newest descriptor of each member. Must run before the logs are read. */

@@ -299,4 +299,15 @@ class LogToolSnapshotFilesTest {
         .contains("refuses the member [" + SampleMember.persistenceId(owner))
         .contains("nor a snapshot in their place");
   }
+
+  @Test
+  void a_witness_needs_no_snapshot_file() throws IOException, InterruptedException {
+    Path witness = directory.resolve("witness");
+    SampleMember.writeWitness(witness, "a");
+
+    Result verified = run("verify", witness);
+
+    assertThat(verified.err()).isEmpty();
+    assertThat(verified.code()).isZero();
+  }
 }
