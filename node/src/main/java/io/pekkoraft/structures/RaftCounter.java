@@ -82,20 +82,28 @@ public final class RaftCounter {
   /** Like {@link #compareAndSet(long, long)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Boolean>> compareAndSet(
       long expected, long value, Duration timeout) {
+    if (expected != 0) {
+      return replace(expected, value, timeout);
+    }
+    // An absent key also means 0. That case comes first, because a counter's key can appear
+    // between the two steps, but no operation of a counter removes it.
     long deadlineNanos = structures.deadlineNanos(timeout);
     return map.step()
-        .ifValue(name, Long.toString(expected))
+        .ifAbsent(name)
         .put(name, Long.toString(value))
         .commit(timeout)
         .thenCompose(
             result ->
-                expected == 0
-                        && result instanceof TypedOutcome.Answered<Boolean> done
-                        && !done.answer()
-                    ? map.step()
-                        .ifAbsent(name)
-                        .put(name, Long.toString(value))
-                        .commit(structures.until(deadlineNanos))
+                result instanceof TypedOutcome.Answered<Boolean> done && !done.answer()
+                    ? replace(0, value, structures.until(deadlineNanos))
                     : CompletableFuture.completedFuture(result));
+  }
+
+  private CompletionStage<TypedOutcome<Boolean>> replace(
+      long expected, long value, Duration timeout) {
+    return map.step()
+        .ifValue(name, Long.toString(expected))
+        .put(name, Long.toString(value))
+        .commit(timeout);
   }
 }

@@ -5,6 +5,7 @@ import static io.pekkoraft.simulated.SharedProcesses.TIMEOUT;
 import static io.pekkoraft.simulated.SharedProcesses.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
@@ -227,5 +228,19 @@ final class MapCallsTest {
     List<CompletableFuture<?>> asked = new ArrayList<>();
     calls.forEach(call -> asked.add(all.on(process, call).toCompletableFuture()));
     return asked;
+  }
+
+  @Test
+  void compare_and_set_from_zero_succeeds_while_zero_is_added_to_a_new_counter() {
+    for (String process : cluster.names()) {
+      RaftCounter counter = all.on(process, one -> one.counter("zero at " + process));
+      var set = all.ask(process, any -> counter.compareAndSet(0, 5));
+      all.done(process, any -> counter.add(0));
+      assertThat(all.await(set).answer()).isTrue();
+
+      assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 6))).answer()).isFalse();
+      all.done(process, any -> counter.add(-5));
+      assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 7))).answer()).isTrue();
+    }
   }
 }
