@@ -1,5 +1,7 @@
 package io.pekkoraft.client;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientRequest;
@@ -23,6 +25,7 @@ final class SentRequest {
   int timesUnknown;
 
   private byte @Nullable [] answer;
+  private Set<Integer> receivedOffsets = Set.of();
   private int missingBytes;
 
   SentRequest(ClientRequest request, int bytes, long round, long epoch) {
@@ -33,7 +36,7 @@ final class SentRequest {
   }
 
   /**
-   * Adds a part of an answer that is too large for one message.
+   * Adds a part of an answer that is too large for one message. A duplicate is ignored.
    *
    * @return the answer if it is complete now, otherwise null
    */
@@ -43,6 +46,10 @@ final class SentRequest {
       whole = new byte[part.length()];
       answer = whole;
       missingBytes = part.length();
+      receivedOffsets = new HashSet<>();
+    }
+    if (!receivedOffsets.add(part.from())) {
+      return null;
     }
     byte[] arrived = part.bytes().array();
     System.arraycopy(arrived, 0, whole, part.from(), arrived.length);
