@@ -20,7 +20,7 @@ public final class Deadlines {
    */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 
-  /** The longest delay, which is well below the limit of Pekko's scheduler. */
+  /** The longest single timer, well below the scheduler's limit. Longer delays use several. */
   private static final Duration LONGEST = Duration.ofDays(30);
 
   /** A task that also runs if the scheduler shuts down before the task is due. */
@@ -43,10 +43,15 @@ public final class Deadlines {
       ActorSystem<?> system, CompletableFuture<T> future, Duration after, Supplier<T> otherwise) {
     Duration delay =
         after.isNegative() ? Duration.ZERO : after.compareTo(LONGEST) < 0 ? after : LONGEST;
-    RunOnClose end = new RunOnClose(() -> future.complete(otherwise.get()));
+    Runnable end = () -> future.complete(otherwise.get());
+    Runnable waitForRest =
+        () -> {
+          var unused = complete(system, future, after.minus(LONGEST), otherwise);
+        };
+    RunOnClose task = new RunOnClose(after.compareTo(LONGEST) > 0 ? waitForRest : end);
     Cancellable timer;
     try {
-      timer = system.scheduler().scheduleOnce(delay, end, system.executionContext());
+      timer = system.scheduler().scheduleOnce(delay, task, system.executionContext());
     } catch (IllegalStateException schedulerIsShutDown) {
       end.run();
       return future;
