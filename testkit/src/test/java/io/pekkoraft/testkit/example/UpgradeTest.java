@@ -3,6 +3,9 @@ package io.pekkoraft.testkit.example;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.testkit.Cluster;
@@ -133,5 +136,21 @@ class UpgradeTest {
     cluster.restart(newcomer, Visitors::new);
     cluster.awaitChanged(cluster.changeMembers(cluster.awaitLeader(), "a", "b", "c", newcomer));
     cluster.awaitConverged();
+  }
+
+  @Test
+  void a_state_restored_just_before_the_upgrade_gives_the_same_results() throws IOException {
+    byte[] ann = "ann".getBytes(UTF_8);
+    Visitors original = new Visitors();
+    original.apply(1, ann);
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    original.writeSnapshot(snapshot);
+    Visitors restored = new Visitors();
+    restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+    original.useVersion(2);
+    restored.useVersion(2);
+
+    assertThat(restored.apply(3, ann)).isEqualTo(original.apply(3, ann));
   }
 }

@@ -31,7 +31,9 @@ class Visitors implements StateMachine {
     if (version == 1 || !visitor.equals(last)) {
       count++;
     }
-    last = visitor;
+    if (version > 1) { // a snapshot of version 1 would lose this field
+      last = visitor;
+    }
     return Long.toString(count).getBytes(UTF_8);
   }
 
