@@ -234,6 +234,7 @@ public final class Holding {
       grants.add(new Grant(one.name(), one.token()));
     }
     requests.keepReleased(grants);
+    handOversAsked.retainAll(grants);
     Map<String, Lease> next = new HashMap<>();
     for (Lease lease : new TreeMap<>(held).values()) {
       Held still = listed.get(lease.name());

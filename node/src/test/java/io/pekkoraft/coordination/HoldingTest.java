@@ -229,6 +229,18 @@ class HoldingTest {
     assertThat(holding.holds("x", 5, nanos(1_003))).isTrue();
   }
 
+  @Test
+  void a_handover_request_is_forgotten_with_its_grant() {
+    holding.offer("x");
+    ping(1_000);
+    Held asked = new Held("x", 5, "", 0, true);
+    hear(1_001, 1, 1, 1_000, asked);
+    hear(1_002, 1, 2, 1_000);
+
+    assertThat(hear(1_003, 1, 3, 1_000, asked))
+        .containsExactly(new Assigned("x", 5), new HandOver("x", 5));
+  }
+
   // --- acquired leases
 
   @Test
