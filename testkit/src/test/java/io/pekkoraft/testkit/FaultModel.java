@@ -84,7 +84,7 @@ final class FaultModel {
           here("1.4 timers are late", StepKind.LATE_TIMERS, Kind.TIMER_LATE),
           here("1.5 retries without a session", StepKind.CLIENT_RETRIES, Kind.RETRIED),
           here("1.5 sessions", Kind.SESSION_RETRIED, Kind.SESSION_OVER),
-          elsewhere("1.5 slow consumers", "not there yet: no change stream"),
+          elsewhere("1.5 slow consumers", "not simulated: the protocol simulator has no watches"),
           here("1.5 oversized command", StepKind.OVERSIZED_COMMAND, Kind.TOO_LARGE),
           elsewhere(
               "1.5 command that cannot be read",

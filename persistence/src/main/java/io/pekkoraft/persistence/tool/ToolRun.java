@@ -258,8 +258,8 @@ final class ToolRun {
             + directory.relativize(trace)
             + "). If the log is not elsewhere (pekko-raft.persistence.journal.directory, or another"
             + " pekko-raft.journal-plugin), it is lost, and a start refuses the member"
-            + " (NEEDS_READMISSION): put the directory back from where it was moved to. The others"
-            + " go on without this member; this version cannot admit it again");
+            + " (NEEDS_READMISSION): put the directory back from where it was moved to. Otherwise"
+            + " the member can only come back as a new one");
   }
 
   /** Returns a hint for a user who has passed the parent of several data directories. */

@@ -1,6 +1,6 @@
 /**
  * The invariants that the protocol simulator checks in every run. Start with {@link
- * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md lists them by number.
+ * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md explains their names.
  */
 @InternalApi
 @NullMarked

@@ -70,7 +70,7 @@ final class StoreImage implements CapturedState {
     }
     if (in.readShort() != 0 || in.readShort() != Stamps.SLICES - 1) {
       throw new IOException(
-          "The snapshot holds one of several partitions of a journal. This release has only one.");
+          "The snapshot of the journal has an unknown slice range. Use the release that wrote it.");
     }
     return () -> {
       byte[] key = readField(in);

@@ -233,6 +233,6 @@ final class Routes {
     return Problem.notFound(
         "there is /kv/KEY, /kv, /kv-local/KEY, /kv-local, /map/MAP/KEY, /watch/MAP,"
             + " /counters/NAME, /locks/NAME, /members, /status, /why, /record, /ready, /alive,"
-            + " /metrics");
+            + " /health, /metrics");
   }
 }
