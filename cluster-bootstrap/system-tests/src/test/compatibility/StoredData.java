@@ -113,7 +113,7 @@ final class StoredData {
             .formatted(members));
   }
 
-  // --- the runnable node
+  // --- the server
 
   private static void runNodes() throws Exception {
     List<Process> processes = new ArrayList<>();

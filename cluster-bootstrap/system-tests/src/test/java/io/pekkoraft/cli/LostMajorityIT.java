@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the manual's recovery commands after two of four disks are lost. */
 @Tag("extended")
 class LostMajorityIT {
-  private static final String RECOVERY = "The key-value server";
+  private static final String RECOVERY = "The server";
 
   @TempDir Path home;
 

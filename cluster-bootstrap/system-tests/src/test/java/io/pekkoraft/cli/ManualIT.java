@@ -24,7 +24,7 @@ class ManualIT {
   private static final String TROUBLE = "docs/operations/troubleshoot.md";
   private static final int WRONG_USE = 2;
   private static final int REFUSED = 3;
-  private static final String SERVER = "The key-value server";
+  private static final String SERVER = "The server";
 
   @TempDir Path directory;
 

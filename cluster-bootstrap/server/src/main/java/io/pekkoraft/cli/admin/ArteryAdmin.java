@@ -206,7 +206,7 @@ final class ArteryAdmin implements Admin {
   private static RequestFailedException onlyOverHttp() {
     return RequestFailedException.refused(
         "Impossible",
-        "an application does that itself, with RaftGroup.snapshot; a runnable node is asked by"
+        "an application does that itself, with RaftGroup.snapshot; the server is asked by"
             + " --node");
   }
 

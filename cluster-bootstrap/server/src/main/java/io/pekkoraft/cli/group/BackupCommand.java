@@ -49,7 +49,7 @@ public final class BackupCommand extends GroupCommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A directory for sets of backups. For a runnable node also a file, which must not exist.")
+          "A directory for sets of backups. For the server also a file, which must not exist.")
   Path file = Path.of("");
 
   @Option(
