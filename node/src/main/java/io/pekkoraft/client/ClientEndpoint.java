@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * Serves the remote clients of this process's members. Their requests enter the member's queue like
  * local ones, and the answers are sent back in batches. Used by one actor, except for the methods
  * that say otherwise.
+ *
+ * <p>Any member accepts requests, because a redirect would fail for a client that cannot reach the
+ * leader.
  */
 final class ClientEndpoint {
   /** Tells the actor to call {@link #flush}. */

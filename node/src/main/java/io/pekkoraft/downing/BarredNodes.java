@@ -20,6 +20,10 @@ import java.util.function.Predicate;
  * only on the clocks. A node that may be running without knowing that it is barred gets the long
  * wait, to stop its streams and other work. A node that has left gets its removal margin, unless
  * its work is known to have ended.
+ *
+ * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group
+ * needs the node later. A node that Pekko has downed gets the short wait, because no shard starts
+ * until its expulsion, and each restart at the same address downs a node.
  */
 final class BarredNodes {
   /**

@@ -13,6 +13,8 @@ import java.util.Set;
  *
  * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
  * one running node.
+ *
+ * <p>No leadership is transferred to decide a cut, because the cut may prevent that transfer.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search returns its best result after this many steps. */

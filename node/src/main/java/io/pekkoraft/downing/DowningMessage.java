@@ -4,7 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A message between a node and the arbiter. It may be lost, repeated, reordered or relayed. */
+/**
+ * A message between a node and the arbiter. It may be lost, repeated, reordered or relayed.
+ *
+ * <p>Node leases have their own messages because an expulsion is final, whereas a leader of 0.2.0
+ * would give a name to the next process that asks.
+ */
 public sealed interface DowningMessage {
 
   /** Returns the node that sends the report or receives the verdict. */

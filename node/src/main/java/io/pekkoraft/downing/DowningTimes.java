@@ -9,6 +9,9 @@ import io.pekkoraft.rules.ClockDrift;
  * lets the node's gate close, so that its message handlers never overlap with their successors. The
  * <em>long wait</em> also lets a running node stop all its other work.
  *
+ * <p>Nodes keep the times of 0.3.0 while a member of that release reports, because its arbiter
+ * would not wait longer.
+ *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
  * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same
  *     configuration

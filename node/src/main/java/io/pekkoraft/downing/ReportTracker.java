@@ -12,6 +12,10 @@ import java.util.function.Predicate;
 /**
  * The latest report of each node, and the rule for when a node counts as silent. Safety does not
  * depend on this rule: it only keeps the arbiter from giving up on a node too early.
+ *
+ * <p>The reports preserve the duration of a node's silence across elections. Otherwise frequent
+ * leader changes could keep a dead node from being expelled. A node that has never reported stays
+ * while Pekko reaches it, because it may still be opening a large data directory.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * <p>Each node is stored as an ordinary table entry. No session holds or offers its name, so a
  * member without downing support leaves the entry unchanged. One more such entry records the epoch
  * of the roster.
+ *
+ * <p>Pekko gives a Cluster no identity, so a node is admitted when an admitted node has it as a
+ * member.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";

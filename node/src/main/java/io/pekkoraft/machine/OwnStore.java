@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Wraps a state machine's {@link DurableState}. Tracks the log position of the store's last commit,
  * and checks that the commit belongs to this group and this log. Used by the thread of the {@link
  * Applier}.
+ *
+ * <p>A store of another incarnation is never overwritten, because it may hold the only copy of
+ * writes that a recovery has lost.
  */
 final class OwnStore {
   private final DurableState state;

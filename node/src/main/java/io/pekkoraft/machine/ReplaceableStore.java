@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A store that detects damage to its files. The member then requests a snapshot from another
  * member, and moves the store aside once the snapshot is on disk. The member stops applying entries
  * when a command hits the damage or a snapshot is offered.
+ *
+ * <p>A member with a damaged store keeps its identity, because its log and vote are intact.
  */
 public interface ReplaceableStore extends DurableState {
 

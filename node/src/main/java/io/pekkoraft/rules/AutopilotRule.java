@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replaced voter becomes a learner. If it returns, it is the next standby, whereas a removed
  * member would need an operator.
+ *
+ * <p>A preferred leader has no advantage in elections, which would otherwise wait for it even when
+ * it has failed.
  */
 @InternalApi
 public final class AutopilotRule {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a leader may append a skip entry, which cancels an earlier command on all
  * members.
+ *
+ * <p>The log holds no results, so skipping a command that a member has applied can change the
+ * answers to later commands.
  */
 @InternalApi
 public final class SkipRule {

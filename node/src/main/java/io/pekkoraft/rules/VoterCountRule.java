@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The number must have been wrong for {@link AutopilotSettings#replaceAfter} first. It is wrong
  * for a while whenever a member is readmitted or an operator replaces one, and those changes end at
  * the right number by themselves.
+ *
+ * <p>Extra voters are not demoted by default, because that would shrink a group of five whose
+ * setting is still 3. A witness is not promoted while a full member is a standby, because that
+ * member may be a voter that is returning after a disk loss.
  */
 @InternalApi
 public final class VoterCountRule {

@@ -19,6 +19,9 @@ import org.slf4j.event.Level;
 /**
  * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher
  * sequentially, on an executor whose threads may block.
+ *
+ * <p>A watch resumes by itself unless the watcher handles failures, because older watchers would
+ * otherwise discard their state at every network cut.
  */
 final class Watch<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * are separated by empty lines. As in a diff, removed lines start with a minus, added lines with a
  * plus, and context lines with a space.
  *
+ * <p>Mutants are source patches, because mutating bytecode gives many unrealistic bugs, each of
+ * which costs a run of the simulator.
+ *
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
  * @param origin where such a bug is described or was seen

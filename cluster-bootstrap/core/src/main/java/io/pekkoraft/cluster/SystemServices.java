@@ -6,7 +6,12 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Finds the {@link SystemService}s of the jars on the class path. */
+/**
+ * Finds the {@link SystemService}s of the jars on the class path.
+ *
+ * <p>The services are named in {@code reference.conf}, because a {@code ServiceLoader} would fail
+ * silently in a shaded jar that does not merge its files.
+ */
 @InternalApi
 public final class SystemServices {
   private static final String PROVIDERS = "pekko-raft.system-services";

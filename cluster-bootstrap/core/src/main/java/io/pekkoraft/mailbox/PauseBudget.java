@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * pause. Heap usage is compared with the budget only after a garbage collection. A pause is
  * therefore not ended by garbage, or by a heap that was already nearly full.
  *
+ * <p>The pause ends as a whole, because dropping single messages could lose a journal's answer, for
+ * which an entity would wait for ever.
+ *
  * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
  */
 public final class PauseBudget {

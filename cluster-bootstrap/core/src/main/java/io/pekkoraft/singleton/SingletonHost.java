@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hosts a singleton that this process has offered to host. It starts a {@link Tenure} for each
  * token that it is assigned, and never lets the instances of two tenures run at the same time.
+ *
+ * <p>An instance without a lease gets no stop message, because its last write could overwrite the
+ * work of a successor.
  */
 final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 

@@ -25,6 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>The proxies of other processes send to this actor. Its path contains the token, so a late
  * message cannot reach a later instance by accident. The tenure passes messages to the {@link
  * InstanceQueue}, or to this process's proxy once the queue is closed.
+ *
+ * <p>A stopping instance gets nothing through a proxy, which cannot tell a reply from new work. The
+ * stop has a time limit, because nothing else would end a rebalancing.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 

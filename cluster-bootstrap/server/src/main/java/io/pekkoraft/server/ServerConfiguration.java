@@ -13,6 +13,10 @@ import java.util.Map;
 /**
  * The server's validated configuration. {@code reference.conf} explains each key.
  *
+ * <p>The server is never a client, because it answers from its own copy of the state. An unlisted
+ * node does not become a learner either, which would stay in the group after its pod is scaled
+ * away.
+ *
  * @param node the settings common to all pekko-raft processes
  * @param self this node, with host and port
  * @param group the name of the server's group

@@ -25,6 +25,9 @@ import java.util.Set;
  * <p>With a stale disk, the member handles only the messages that detect duplicate processes,
  * because the missing data may have been acknowledged by a duplicate. If no duplicate is found in
  * time, the member is dismissed.
+ *
+ * <p>A peer that was cut off during an earlier start knows nothing of it. Recording starts in the
+ * log would close that gap, but every snapshot would have to carry them.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */

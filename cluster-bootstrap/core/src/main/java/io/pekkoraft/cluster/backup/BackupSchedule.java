@@ -44,6 +44,9 @@ import org.slf4j.event.Level;
  * continues the schedule. Backups of another incarnation of a group are never deleted, because they
  * may hold the only copy of lost writes.
  *
+ * <p>Groups other than the journal's need not be backed up at a common point in time, so their
+ * leaders share the work.
+ *
  * <p>An application with the journal gets sets instead: see {@link SetSchedule}.
  */
 public final class BackupSchedule {

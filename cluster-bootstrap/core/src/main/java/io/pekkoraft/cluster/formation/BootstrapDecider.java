@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * members have promised. So overlapping lists can never form two groups, despite restarts and lost,
  * duplicated or delayed messages. A majority would not suffice, because a node with a wiped disk
  * could then help to form a second group.
+ *
+ * <p>A founder trusts an unknown process only if that process's group has had a member at the
+ * founder's address. Otherwise the process may belong to another cluster with the same names.
  */
 @InternalApi
 public final class BootstrapDecider {

@@ -33,6 +33,12 @@ import org.apache.pekko.annotation.InternalApi;
  * which blocks the formation. If no founder finds any, a second group can form. A founder that
  * lists only itself forms the group without asking. It abandons that group when the members of the
  * earlier one contact it.
+ *
+ * <p>A founder that lists only itself also forms the group after damage to its log, if neither that
+ * log nor its data directory shows a trace of the group, because no other member could readmit it.
+ *
+ * <p>With {@code join}, a removed member that starts on an empty disk is admitted again, because it
+ * looks like a new machine with that name.
  */
 @InternalApi
 public final class StartRule {

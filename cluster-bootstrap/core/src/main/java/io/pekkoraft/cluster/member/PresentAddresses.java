@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 /**
  * Gives the members of a formed group their current addresses. The address book has precedence, and
  * the address that the group has stored is used where the book has none.
+ *
+ * <p>{@code why()} reports the current addresses, so that tools can find the members. {@code
+ * status()} reports the addresses in the log, from which membership changes are derived.
  */
 final class PresentAddresses {
 

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * Resolves the conflict when a node that lists only itself is also a member of another group with
  * the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups
  * was formed by mistake. Thread-safe.
+ *
+ * <p>The node does not wait before it forms a group, because no wait would outlast every network
+ * cut.
  */
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);

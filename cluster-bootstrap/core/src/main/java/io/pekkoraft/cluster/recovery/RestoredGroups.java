@@ -22,7 +22,12 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 
-/** Writes groups from their backups into a new data directory. */
+/**
+ * Writes groups from their backups into a new data directory.
+ *
+ * <p>A restore under another cluster name begins its own formation, because clients do not know
+ * that name and would follow the copy.
+ */
 public final class RestoredGroups {
   private RestoredGroups() {}
 

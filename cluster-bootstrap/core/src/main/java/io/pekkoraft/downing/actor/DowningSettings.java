@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings under {@code pekko-raft.downing}, which {@code reference.conf} explains.
  *
+ * <p>A member grants leases only if {@code downing.mode} says so, because a process that is not
+ * configured for the Cluster does not know the Cluster's timeouts.
+ *
  * @param group the name of the coordination group
  * @param interval how often a node reports
  * @param holdsLease false in a process that only grants leases

@@ -29,7 +29,13 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import scala.Option;
 
-/** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
+/**
+ * Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it.
+ *
+ * <p>A node that is expelled for a cut is quarantined before it is downed, or the shard coordinator
+ * would hear its regions stop, and wait for it in a write to all nodes. Only members with a direct
+ * connection to the node do this, because it otherwise learns of its expulsion over remoting.
+ */
 final class PekkoCluster implements ClusterMembership {
   /** The time allowed for the other nodes to learn of an expulsion. */
   private static final Duration SELF_DOWN_DELAY = Duration.ofMillis(500);

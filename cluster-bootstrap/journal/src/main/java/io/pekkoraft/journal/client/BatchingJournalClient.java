@@ -33,7 +33,12 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link JournalClient} of a group that is reached through a member or a remote client. */
+/**
+ * The {@link JournalClient} of a group that is reached through a member or a remote client.
+ *
+ * <p>A deletion first asks for the highest sequence number, so that a late copy of it cannot cover
+ * a newer event.
+ */
 public final class BatchingJournalClient implements JournalClient {
   /** The maximum size of a snapshot part. Other writes can be sent between the parts. */
   private static final int PART_BYTES = 256 << 10;

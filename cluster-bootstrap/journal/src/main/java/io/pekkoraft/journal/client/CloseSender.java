@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Sends the {@link JournalOperation.Close} operations that advance a partition's clock for the
  * queries of this process. Requests are merged, so that at most one is in flight and at most one is
  * sent every 20 ms. Thread-safe.
+ *
+ * <p>These operations let the offset of a merged query be one number, without relying on
+ * synchronized clocks.
  */
 final class CloseSender {
   private static final Duration INTERVAL = Duration.ofMillis(20);

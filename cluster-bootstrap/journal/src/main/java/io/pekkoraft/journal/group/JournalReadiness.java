@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *       work, one failed partition would make every node unready.
  *   <li>No partition is locked by an import.
  * </ul>
+ *
+ * <p>A client that waits for its formation stays alive, because after a restart it could adopt the
+ * empty journal of members that run without their volumes.
  */
 final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();

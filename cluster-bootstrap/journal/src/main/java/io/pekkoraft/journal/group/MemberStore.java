@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * A store that is opened lazily, when the local member first needs its state. So the slow opening
  * runs on the state machine's thread, a failure shows in the member's status, and a member that
  * replaces a damaged one gets a new store.
+ *
+ * <p>The store is inside the group's directory, so that it is lost, set aside and recovered
+ * together with the log.
  */
 final class MemberStore implements OrderedStore {
 

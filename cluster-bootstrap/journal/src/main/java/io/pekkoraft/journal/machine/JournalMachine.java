@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A command is validated completely before it changes the store, and a malformed command gets an
  * error result. Later exceptions are not caught: a store failure is local to this member, so it
  * must stop the member and never become a result.
+ *
+ * <p>Version 2 keeps the format of commands, so that no client has to know the version before it
+ * writes.
  */
 public final class JournalMachine
     implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during
  * the recovery, because the entity would otherwise recover a wrong state.
+ *
+ * <p>Taking over the persistence id before the snapshot is loaded would prevent that failure, but
+ * would cost a second log entry for each recovery.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;

@@ -4,6 +4,9 @@ package io.pekkoraft.journal.protocol;
  * A stamp is the position of an event or a state change in the journal: {@code micros * 1024 +
  * slice}. Stamps are positive and unique, and grow in the order of the log. The microseconds follow
  * the writers' clocks, but never go back.
+ *
+ * <p>An imported offset takes the place of the microseconds, so imported events cannot be found by
+ * time of day.
  */
 public final class Stamps {
   public static final int SLICES = 1024;

@@ -6,7 +6,12 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.TimestampOffset;
 import scala.collection.immutable.Map;
 
-/** Converts stamps to Pekko's offsets. {@link QueryStart} converts offsets back to stamps. */
+/**
+ * Converts stamps to Pekko's offsets. {@link QueryStart} converts offsets back to stamps.
+ *
+ * <p>Timestamp offsets are deprecated, because R2DBC's offset store needs a query that goes back
+ * and repeats events, which would break other readers.
+ */
 enum OffsetFormat {
   SEQUENCE,
   TIMESTAMP;

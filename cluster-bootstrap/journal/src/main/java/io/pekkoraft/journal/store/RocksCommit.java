@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A commit of a {@link RocksStore} that is in progress. It needs no lock on the store, because the
  * store does not touch the commit directories until this commit has ended.
+ *
+ * <p>Writes that arrive during the commit go to a new write buffer, because holding them in the
+ * heap would make every scan merge two sources.
  */
 final class RocksCommit implements PreparedCommit {
   private final RocksDatabase database;

@@ -11,7 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code raft backup --verify}, which reads a backup in the same way as a restore does. */
+/**
+ * {@code raft backup --verify}, which reads a backup in the same way as a restore does.
+ *
+ * <p>The tool has no RocksDB, so it compares hashes, which the member computed after it had opened
+ * the files.
+ */
 final class BackupCheck {
   private BackupCheck() {}
 

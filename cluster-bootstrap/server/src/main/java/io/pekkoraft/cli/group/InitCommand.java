@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code raft init}. */
+/**
+ * {@code raft init}.
+ *
+ * <p>The command uses only Artery, because applications have no HTTP API.
+ */
 @Command(
     name = "init",
     description = {

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of
  * that time. Without a renewal, the guarded program is told to stop at 70%, and must have stopped
  * at 90%. The last 10% allow for clock drift.
+ *
+ * <p>The owner keeps its place in the lock's queue between requests, so that it needs only one
+ * connection while it waits.
  */
 final class Lock {
   /** A node lets a request wait for no more than a few seconds. */

@@ -16,7 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code GET /status}. */
+/**
+ * The body of {@code GET /status}.
+ *
+ * <p>Each released form of a status has its own mapping, because their names and nesting differ and
+ * scripts rely on them.
+ */
 final class StatusJson {
   private StatusJson() {}
 

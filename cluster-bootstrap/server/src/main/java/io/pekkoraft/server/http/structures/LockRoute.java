@@ -26,7 +26,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** The routes of locks and semaphores. */
+/**
+ * The routes of locks and semaphores.
+ *
+ * <p>A waiting request expires and is never withdrawn, because members of older releases have no
+ * command for that.
+ */
 final class LockRoute {
   private static final Outcome STILL_QUEUED =
       new Outcome.Indeterminate(
