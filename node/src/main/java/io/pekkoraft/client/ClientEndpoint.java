@@ -11,7 +11,7 @@ import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.Request;
 import io.pekkoraft.message.ClientMessage.Requests;
 import io.pekkoraft.message.ClientMessage.View;
-import io.pekkoraft.message.ForwardedOnce;
+import io.pekkoraft.message.DuplicateRequestFilter;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.transport.Transport;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class ClientEndpoint {
 
   private final Clients clients;
   private final Runnable signal;
-  private final ForwardedOnce once = new ForwardedOnce(MAX_CALLERS);
+  private final DuplicateRequestFilter once = new DuplicateRequestFilter(MAX_CALLERS);
   private final Queue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
 

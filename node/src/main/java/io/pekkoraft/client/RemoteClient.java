@@ -83,7 +83,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
             scheduler::monotonicNanos,
             system.settings().config().getDuration("pekko-raft.heartbeat-interval"),
             true);
-    queue.traceBy(RequestTracers.of(system, group, ""));
+    queue.setTracer(RequestTracers.of(system, group, ""));
     retries = new RetryingClient(scheduler, queue, maxRequests);
     sessions =
         new SessionPool<>(

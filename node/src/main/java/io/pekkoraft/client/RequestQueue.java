@@ -113,12 +113,12 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /** Sets the listener for requests that failed or may have failed. Any thread may call it. */
-  public void tellFailures(Consumer<Outcome> listener) {
+  public void setFailureListener(Consumer<Outcome> listener) {
     statistics.reportFailuresTo(listener);
   }
 
   /** Sets the listener for sampled command latencies, in nanoseconds. Any thread may call it. */
-  public void tellTimes(LongConsumer listener) {
+  public void setLatencyListener(LongConsumer listener) {
     statistics.reportLatenciesTo(listener);
   }
 
@@ -128,7 +128,7 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /** Sets the tracer. Call this before {@link #open}. */
-  public void traceBy(RequestTracer by) {
+  public void setTracer(RequestTracer by) {
     tracer = by;
   }
 
@@ -138,7 +138,7 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /** Makes the leader stamp each later command with the log time. */
-  public void sayTime() {
+  public void enableTimestamps() {
     stampsCommands = true;
   }
 

@@ -15,7 +15,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.observe.FlightRecorder;
-import io.pekkoraft.observe.SnapshotsUnderWay;
+import io.pekkoraft.observe.SnapshotTransferTimer;
 import io.pekkoraft.persistence.Journal;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
@@ -50,7 +50,7 @@ final class ActorPorts implements NodePorts {
   private final RequestTracer tracer;
   private final AtomicReference<@Nullable Leadership> leadership;
   private final FlightRecorder recorder;
-  private final SnapshotsUnderWay snapshots;
+  private final SnapshotTransferTimer snapshots;
 
   ActorPorts(
       MemberTimers timers,
@@ -91,7 +91,7 @@ final class ActorPorts implements NodePorts {
     this.tracer = tracer;
     this.leadership = leadership;
     this.recorder = recorder;
-    this.snapshots = new SnapshotsUnderWay(time::monotonicNanos, observer);
+    this.snapshots = new SnapshotTransferTimer(time::monotonicNanos, observer);
   }
 
   /** Omits the sleep feature if this member must not sleep, which keeps the whole group awake. */

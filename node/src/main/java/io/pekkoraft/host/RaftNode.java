@@ -151,9 +151,9 @@ public final class RaftNode {
               + settings.stateMachine().newestVersion());
     }
     RequestQueue requestQueue = host.newRequestQueue(settings);
-    requestQueue.traceBy(tracer(system, settings));
+    requestQueue.setTracer(tracer(system, settings));
     if (!settings.witness() && settings.stateMachine().usesTime()) {
-      requestQueue.sayTime();
+      requestQueue.enableTimestamps();
     }
     SnapshotFiles files = open(system, settings.snapshotDirectory());
     DecisionHistory history = new DecisionHistory(time::monotonicNanos);
@@ -358,8 +358,8 @@ public final class RaftNode {
             settings.group(),
             settings.self(),
             Spreading.join(context, settings, cleanup.ended(), observer));
-    requestQueue.tellFailures(all::requestFailed);
-    requestQueue.tellTimes(all::commandAnswered);
+    requestQueue.setFailureListener(all::requestFailed);
+    requestQueue.setLatencyListener(all::commandAnswered);
     ActorPorts ports =
         new ActorPorts(
             MemberTimers.create(context, timers, settings),

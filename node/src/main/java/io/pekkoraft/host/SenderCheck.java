@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * reported to the member's actor, so that a process running on a copied data directory can be told
  * to stop.
  */
-final class SenderCheck implements Transport.Speaker<Envelope> {
+final class SenderCheck implements Transport.SenderResolver<Envelope> {
   private final ActorSystem<?> system;
   private final AddressBook book;
   private final String actorName;
@@ -39,7 +39,7 @@ final class SenderCheck implements Transport.Speaker<Envelope> {
   }
 
   @Override
-  public void saidBy(String process, Envelope envelope) {
+  public void onWrongProcess(String process, Envelope envelope) {
     ActorRef<NodeCommand> present = node;
     if (present != null) {
       present.tell(

@@ -334,7 +334,7 @@ public final class ProtocolState {
   }
 
   private void writeBeforeKeys(DataOutputStream out) throws IOException {
-    out.writeLong(SnapshotFiles.PROTOCOLS_OWN);
+    out.writeLong(SnapshotFiles.PROTOCOL_STATE_MAGIC);
     out.writeInt(formatVersion());
     out.writeLong(logTimeNanos);
     sessions.writeBeforeKeys(out);

@@ -10,9 +10,9 @@ import io.pekkoraft.role.leadership.LeadershipTransfer;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.leadership.StateFromLearners;
-import io.pekkoraft.role.membership.EpochNaming;
+import io.pekkoraft.role.membership.EpochRecorder;
 import io.pekkoraft.role.membership.FirstCommands;
-import io.pekkoraft.role.membership.KeyLimitNaming;
+import io.pekkoraft.role.membership.KeyLimitRecorder;
 import io.pekkoraft.role.membership.MembershipChange;
 import io.pekkoraft.role.membership.PeerLiveness;
 import io.pekkoraft.role.membership.TrialWrite;
@@ -53,8 +53,8 @@ final class LeaderParts {
   final PeerLiveness liveness;
   final VersionUpgrade version;
   final FirstCommands first;
-  final EpochNaming epoch;
-  final KeyLimitNaming keyLimit;
+  final EpochRecorder epoch;
+  final KeyLimitRecorder keyLimit;
   final MembershipChange membership;
 
   /**
@@ -111,8 +111,8 @@ final class LeaderParts {
     liveness = new PeerLiveness(node, peers, replication, quorum);
     version = new VersionUpgrade(node, replication, liveness);
     first = new FirstCommands(node, applying, version, liveness);
-    epoch = new EpochNaming(node, applying, replication, liveness);
-    keyLimit = new KeyLimitNaming(node, replication, liveness);
+    epoch = new EpochRecorder(node, applying, replication, liveness);
+    keyLimit = new KeyLimitRecorder(node, replication, liveness);
     membership =
         new MembershipChange(
             node,

@@ -3,7 +3,7 @@ package io.pekkoraft.transport;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.Pieces;
 import io.pekkoraft.layout.PiecesSerializer;
-import io.pekkoraft.transport.Transport.Speaker;
+import io.pekkoraft.transport.Transport.SenderResolver;
 import java.io.NotSerializableException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ final class MessageFrames {
    * @param serializer the only serializer id that senders may use for this actor
    */
   private record Receiver<M>(
-      ActorRef<? super M> actor, int serializer, Class<M> messages, Speaker<M> speaker) {}
+      ActorRef<? super M> actor, int serializer, Class<M> messages, SenderResolver<M> senders) {}
 
   private final Drops drops;
 
@@ -53,10 +53,10 @@ final class MessageFrames {
 
   /** Registers the receiver of remote messages for an actor name. */
   <M> void receive(
-      String actor, ActorRef<? super M> receiver, Class<M> messages, Speaker<M> speaker) {
+      String actor, ActorRef<? super M> receiver, Class<M> messages, SenderResolver<M> senders) {
     try {
       int serializer = serialization.serializerFor(messages).identifier();
-      receivers.put(actor, new Receiver<>(receiver, serializer, messages, speaker));
+      receivers.put(actor, new Receiver<>(receiver, serializer, messages, senders));
     } catch (Exception e) {
       // Pekko throws a checked exception that its methods do not declare.
       throw new IllegalStateException(messages.getName() + " cannot be serialized", e);
@@ -114,7 +114,7 @@ final class MessageFrames {
       throw new MalformedBytesException(WRONG_TYPE);
     }
     M message = receiver.messages().cast(decoded);
-    if (checkSender(process, actor, receiver.speaker(), message)) {
+    if (checkSender(process, actor, receiver.senders(), message)) {
       receiver.actor().tell(message);
     }
   }
@@ -125,13 +125,13 @@ final class MessageFrames {
    *
    * @param actor the name of the receiving actor
    */
-  <M> boolean checkSender(String process, String actor, Speaker<M> speaker, M message) {
-    String expected = speaker.of(message);
+  <M> boolean checkSender(String process, String actor, SenderResolver<M> senders, M message) {
+    String expected = senders.of(message);
     if (process.equals(expected)) {
       return true;
     }
     drops.add(Transport.Drop.OTHER_PROCESS);
-    speaker.saidBy(process, message);
+    senders.onWrongProcess(process, message);
     if (warned.size() < MAX_WARNINGS && warned.add(process + ' ' + actor)) {
       LOG.warn(
           "dropping messages from {} to {}: the sender that they name {}",

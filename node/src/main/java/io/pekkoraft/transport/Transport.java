@@ -60,14 +60,14 @@ public interface Transport {
    * Starts an actor below {@code /system}, and registers it to receive remote messages.
    *
    * @param messages the type of its remote messages; local messages may have other types
-   * @param speaker identifies each message's expected process; messages from other processes are
+   * @param senders identifies each message's expected process; messages from other processes are
    *     dropped
    */
   <T, M extends T> ActorRef<T> start(
-      Behavior<T> behavior, String name, Props props, Class<M> messages, Speaker<M> speaker);
+      Behavior<T> behavior, String name, Props props, Class<M> messages, SenderResolver<M> senders);
 
   /** Determines the process from which a message must come. */
-  interface Speaker<M> {
+  interface SenderResolver<M> {
 
     /**
      * Returns the Artery address of the sender that the message names, or null to reject the
@@ -76,7 +76,7 @@ public interface Transport {
     @Nullable String of(M message);
 
     /** Called, by any thread, when a message is dropped because it came from the wrong process. */
-    default void saidBy(String process, M message) {}
+    default void onWrongProcess(String process, M message) {}
   }
 
   /**

@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport.Recipient;
-import io.pekkoraft.transport.Transport.Speaker;
+import io.pekkoraft.transport.Transport.SenderResolver;
 import io.pekkoraft.transport.artery.Part;
 import io.pekkoraft.transport.artery.PartsActor;
 import io.pekkoraft.transport.artery.Reconnector;
@@ -320,14 +320,14 @@ final class TransportExtension implements Transport, Extension {
 
   @Override
   public <T, M extends T> ActorRef<T> start(
-      Behavior<T> behavior, String name, Props props, Class<M> heard, Speaker<M> speaker) {
+      Behavior<T> behavior, String name, Props props, Class<M> heard, SenderResolver<M> senders) {
     ActorRef<T> started =
         system.systemActorOf(
             OverArtery.checked(
-                behavior, heard, (from, m) -> messages.checkSender(from, name, speaker, m)),
+                behavior, heard, (from, m) -> messages.checkSender(from, name, senders, m)),
             name,
             props);
-    messages.receive(name, started, heard, speaker);
+    messages.receive(name, started, heard, senders);
     return started;
   }
 

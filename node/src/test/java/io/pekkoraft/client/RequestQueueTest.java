@@ -60,7 +60,7 @@ class RequestQueueTest {
   @Test
   void the_failure_listener_receives_only_the_failed_requests() {
     List<Outcome> failures = new ArrayList<>();
-    queue.tellFailures(failures::add);
+    queue.setFailureListener(failures::add);
     queue.submit(COMMAND, SECOND);
     queue.submit(COMMAND, SECOND);
     queue.submit(COMMAND, SECOND);
@@ -75,7 +75,7 @@ class RequestQueueTest {
   @Test
   void latency_is_sampled_for_one_committed_command_at_a_time() {
     List<Long> times = new ArrayList<>();
-    queue.tellTimes(times::add);
+    queue.setLatencyListener(times::add);
     Outcome committed = new Outcome.Committed(1, COMMAND);
     queue.submit(COMMAND, SECOND);
     queue.draw().get(0).complete(new Outcome.NoLeader("test"));
@@ -113,7 +113,7 @@ class RequestQueueTest {
   void reads_and_changes_of_members_have_results_of_their_own_types() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     List<Outcome> failures = new ArrayList<>();
-    queue.tellFailures(failures::add);
+    queue.setFailureListener(failures::add);
     var read = queue.submitRead(COMMAND, ReadConsistency.local(), SECOND).toCompletableFuture();
     var change = queue.submitMembers(members, members, SECOND).toCompletableFuture();
     List<ClientRequest> drawn = queue.draw();

@@ -145,7 +145,7 @@ class KeyLimitTest {
     keyed("é");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream expected = new DataOutputStream(bytes);
-    expected.writeLong(SnapshotFiles.PROTOCOLS_OWN);
+    expected.writeLong(SnapshotFiles.PROTOCOL_STATE_MAGIC);
     expected.writeInt(1);
     expected.writeLong(SECOND);
     expected.writeInt(1);

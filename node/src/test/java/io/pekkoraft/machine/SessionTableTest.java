@@ -377,7 +377,7 @@ class SessionTableTest {
   @Test
   void an_application_state_that_begins_with_the_protocol_marker_is_read_correctly()
       throws IOException {
-    byte[] state = ByteBuffer.allocate(30).putLong(SnapshotFiles.PROTOCOLS_OWN).array();
+    byte[] state = ByteBuffer.allocate(30).putLong(SnapshotFiles.PROTOCOL_STATE_MAGIC).array();
     SessionSnapshot.Parts parts =
         SessionSnapshot.read(new ByteArrayInputStream(snapshot(table, state)));
     assertThat(parts.state().readAllBytes()).isEqualTo(state);

@@ -50,7 +50,7 @@ class LoggingObserverTest {
         .singleElement()
         .satisfies(
             line -> {
-              assertThat(line.getFormattedMessage()).endsWith(Readmission.WHAT_HELPS);
+              assertThat(line.getFormattedMessage()).endsWith(Readmission.ADVICE);
               assertThat(line.getThrowableProxy()).isNull();
             });
   }

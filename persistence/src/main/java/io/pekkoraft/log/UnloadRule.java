@@ -17,7 +17,7 @@ public record UnloadRule(long heapBytes) {
   public static final UnloadRule NEVER = new UnloadRule(Long.MAX_VALUE);
 
   /** A running member's log uses at most this multiple of its heap budget. */
-  public static final int MAX_ROOMS = 4;
+  public static final int MAX_BUDGET_FACTOR = 4;
 
   /**
    * Returns how many bytes of commands are unloaded before the next snapshot, or 0 if the state is
@@ -47,7 +47,7 @@ public record UnloadRule(long heapBytes) {
 
     /** Returns whether the next batch after this snapshot has to be unloaded. */
     public boolean unloads(@Nullable SnapshotDescriptor newest) {
-      return rule.diskBytes(newest) > 0 || loadedBytes / MAX_ROOMS > rule.heapBytes();
+      return rule.diskBytes(newest) > 0 || loadedBytes / MAX_BUDGET_FACTOR > rule.heapBytes();
     }
 
     /** Returns the replayed batch, unloaded if necessary. */

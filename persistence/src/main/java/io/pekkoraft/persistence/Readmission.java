@@ -11,7 +11,7 @@ import io.pekkoraft.persistence.wal.store.EventsLostException;
  */
 public final class Readmission {
   /** Advice for the operator. */
-  public static final String WHAT_HELPS =
+  public static final String ADVICE =
       "It must not vote or acknowledge as if it had it, or what clients were told is done could be"
           + " lost. Put back its newest data directory, if that still exists anywhere, never an"
           + " older copy. Without it this member can only come back as a new one";
@@ -27,7 +27,7 @@ public final class Readmission {
    * leader.
    */
   public static JournalRefusedException ofLostLog() {
-    return new JournalRefusedException(Reason.NEEDS_READMISSION, LOST_LOG + WHAT_HELPS);
+    return new JournalRefusedException(Reason.NEEDS_READMISSION, LOST_LOG + ADVICE);
   }
 
   /** Returns whether the failure means that stored data is lost or damaged. */

@@ -183,19 +183,19 @@ final class CoordinationSwarm {
     List<ClientMachine> clients = world.clients();
     if (!clients.isEmpty()) {
       ClientMachine client = clients.get(random.nextInt(clients.size()));
-      long aWhile = random.nextLong(2_500 * NANOS_PER_MS);
+      long randomDuration = random.nextLong(2_500 * NANOS_PER_MS);
       switch (random.nextInt(3)) {
         case 0 -> {
           client.pause();
-          simulation.schedule(aWhile, client::resume);
+          simulation.schedule(randomDuration, client::resume);
         }
         case 1 -> {
           client.crash();
-          simulation.schedule(aWhile, () -> restart(client));
+          simulation.schedule(randomDuration, () -> restart(client));
         }
         default -> {
           link(client, true);
-          simulation.schedule(aWhile, () -> link(client, false));
+          simulation.schedule(randomDuration, () -> link(client, false));
         }
       }
     }

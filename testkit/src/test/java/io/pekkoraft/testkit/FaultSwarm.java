@@ -96,7 +96,7 @@ public final class FaultSwarm {
   private void run() {
     boolean membersChange = plan.steps().stream().anyMatch(step -> step.kind() == StepKind.MEMBERS);
     if (membersChange) {
-      world.members().expectOthers();
+      world.members().expectMembershipChanges();
     }
     if (plan.readmits()) {
       world.members().readmit();
@@ -186,7 +186,7 @@ public final class FaultSwarm {
   }
 
   private void awaitReadmissions() {
-    if (!simulation.await(world.members()::areWhole, READMISSION_TIMEOUT)) {
+    if (!simulation.await(world.members()::allReadmitted, READMISSION_TIMEOUT)) {
       throw simulation
           .invariants()
           .violation(

@@ -3,7 +3,7 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.engine.Weather;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmWorld;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
@@ -105,10 +105,10 @@ final class IdentitySwarm {
           }
         }
       }
-      Weather weather = Weather.any(random);
+      LinkConditions conditions = LinkConditions.any(random);
       for (int from = 0; from < machines; from++) {
         for (int to = 0; to < machines; to++) {
-          simulation.network().link(from, to).set(weather);
+          simulation.network().link(from, to).set(conditions);
         }
       }
       also.run();

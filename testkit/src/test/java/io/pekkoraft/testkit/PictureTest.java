@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
-import io.pekkoraft.testkit.picture.MessageWords;
+import io.pekkoraft.testkit.picture.MessageDescriptions;
 import io.pekkoraft.testkit.picture.Recording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +60,7 @@ class PictureTest {
     for (int i = 0; i < sent.size(); i++) {
       Envelope envelope = sent.get(i);
       long[] arrow = arrows.get(i);
-      assertThat(MessageWords.KINDS.get((int) arrow[0]).name())
+      assertThat(MessageDescriptions.KINDS.get((int) arrow[0]).name())
           .isEqualTo(envelope.message().getClass().getSimpleName());
       assertThat(arrow[1]).isEqualTo(cluster.member(envelope.header().from().value()).index());
       assertThat(arrow[2]).isEqualTo(cluster.member(envelope.header().to().value()).index());
@@ -191,7 +191,7 @@ class PictureTest {
   private static List<String> messages(Picture picture, String kind) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
-    int place = MessageWords.KINDS.stream().map(Recording.Kind::name).toList().indexOf(kind);
+    int place = MessageDescriptions.KINDS.stream().map(Recording.Kind::name).toList().indexOf(kind);
     return rows.lines().filter(row -> row.startsWith("[" + place + ",")).toList();
   }
 

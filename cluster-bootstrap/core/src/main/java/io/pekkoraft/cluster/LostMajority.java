@@ -228,7 +228,7 @@ public final class LostMajority implements AutoCloseable {
             .filter(name -> survivors.stream().anyMatch(survivor -> survivor.hasStoreOf(name)))
             .map(name -> PartitionNames.ofGroup(name).whole())
             .collect(Collectors.toSet());
-    return PartitionNames.missingBeside(names).stream()
+    return PartitionNames.missingSiblings(names).stream()
         .filter(
             missing -> {
               String whole = PartitionNames.ofGroup(missing).whole();

@@ -38,9 +38,9 @@ public final class FreePorts {
   }
 
   /** Returns the first of {@code count} consecutive free ports. */
-  public static int takeInARow(int count) {
+  public static int takeConsecutive(int count) {
     List<Integer> ports = take(count);
-    return ports.get(count - 1) - ports.get(0) == count - 1 ? ports.get(0) : takeInARow(count);
+    return ports.get(count - 1) - ports.get(0) == count - 1 ? ports.get(0) : takeConsecutive(count);
   }
 
   private static boolean isFree(int port) {

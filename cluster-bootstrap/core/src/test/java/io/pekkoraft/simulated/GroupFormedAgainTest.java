@@ -25,16 +25,16 @@ class GroupFormedAgainTest {
   /** Moves the singleton several times, by crashing its host. */
   private void moveSingleton(int times) {
     for (int i = 0; i < times; i++) {
-      String home = invoicing.awaitHome();
+      String home = invoicing.awaitHost();
       cluster.crash(home);
       invoicing.awaitNext(invoicing.instances.newestToken());
       cluster.start(home);
     }
-    invoicing.awaitHome();
+    invoicing.awaitHost();
   }
 
   private void tokensHaveGrownFrom(long token) {
-    invoicing.awaitHome();
+    invoicing.awaitHost();
     assertThat(invoicing.instances.newestToken()).isGreaterThan(token);
     assertThat(invoicing.instances.tokens()).isSorted().doesNotHaveDuplicates();
   }
@@ -49,7 +49,7 @@ class GroupFormedAgainTest {
 
   @Test
   void tokens_grow_though_all_members_were_put_back_to_older_copies() {
-    invoicing.awaitHome();
+    invoicing.awaitHost();
     Map<String, Disk.Copy> backup = invoicing.backup();
     moveSingleton(3);
     long token = invoicing.instances.newestToken();
@@ -63,7 +63,7 @@ class GroupFormedAgainTest {
     cluster.machine("a").setTimeOfDayError(Duration.ofDays(-400));
     cluster.machine("b").setTimeOfDayError(Duration.ofDays(20_000));
     for (String leader : new String[] {"b", "a", "c"}) {
-      String home = invoicing.awaitHome();
+      String home = invoicing.awaitHost();
       invoicing.lead(leader);
       long token = invoicing.instances.newestToken();
       cluster.isolate(home);

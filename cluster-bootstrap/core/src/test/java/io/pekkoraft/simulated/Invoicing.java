@@ -174,7 +174,7 @@ final class Invoicing {
    *
    * @param work how long the handler takes
    */
-  void endAtWork(String home, Duration work) {
+  void terminateDuringHandler(String home, Duration work) {
     nextWork = work;
     cluster
         .world()
@@ -264,7 +264,7 @@ final class Invoicing {
   // --- waiting
 
   /** Waits until exactly one instance runs and answers, and returns its process. */
-  String awaitHome() {
+  String awaitHost() {
     int before = issued();
     cluster.await(
         "one instance, and an answer",

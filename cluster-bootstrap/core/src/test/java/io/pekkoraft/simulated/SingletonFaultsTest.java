@@ -19,7 +19,7 @@ class SingletonFaultsTest {
 
   private final Invoicing invoicing = new Invoicing(1);
   private final ApplicationCluster cluster = invoicing.cluster;
-  private final String home = invoicing.awaitHome();
+  private final String home = invoicing.awaitHost();
   private final long token = invoicing.instances.newestToken();
 
   private void assertMovesWithin(String fault, Duration limit) {
@@ -35,7 +35,7 @@ class SingletonFaultsTest {
       cluster.resume(name);
       cluster.start(name);
     }
-    String now = invoicing.awaitHome();
+    String now = invoicing.awaitHost();
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(invoicing.instances.processes()).containsExactly(now);
     List<Long> tokens = invoicing.instances.tokens();
@@ -95,7 +95,7 @@ class SingletonFaultsTest {
   @Test
   void the_successor_waits_for_a_long_handler_when_the_host_shuts_down() {
     leaderElsewhere();
-    invoicing.endAtWork(home, Duration.ofSeconds(15));
+    invoicing.terminateDuringHandler(home, Duration.ofSeconds(15));
     assertMovesWithin("termination in a long handler", Duration.ofSeconds(1));
     healAndCheck();
   }
@@ -103,7 +103,7 @@ class SingletonFaultsTest {
   @Test
   void the_successor_waits_for_a_long_handler_when_the_host_is_the_leader_and_shuts_down() {
     invoicing.lead(home);
-    invoicing.endAtWork(home, Duration.ofSeconds(15));
+    invoicing.terminateDuringHandler(home, Duration.ofSeconds(15));
     assertMovesWithin("termination of the leader in a long handler", Duration.ofSeconds(1));
     healAndCheck();
   }

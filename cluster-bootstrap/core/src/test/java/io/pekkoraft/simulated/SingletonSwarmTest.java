@@ -37,19 +37,19 @@ class SingletonSwarmTest {
 
   private static Result run(long seed, Duration faulty) {
     Invoicing invoicing = new Invoicing(seed, 0.04);
-    invoicing.awaitHome();
+    invoicing.awaitHost();
     Map<String, Disk.Copy> backup = invoicing.backup();
     Map<String, Integer> faults = new TreeMap<>(invoicing.cluster.faults(faulty));
-    String home = invoicing.awaitHome();
+    String home = invoicing.awaitHost();
     int last = Math.floorMod(seed, LAST_FAULTS.size());
     faults.merge(LAST_FAULTS.get(last), 1, Integer::sum);
     switch (last) {
-      case 0 -> invoicing.endAtWork(home, Duration.ofSeconds(5));
+      case 0 -> invoicing.terminateDuringHandler(home, Duration.ofSeconds(5));
       case 1 -> invoicing.formAgain();
       default -> invoicing.putBack(backup);
     }
     invoicing.cluster.names().forEach(invoicing.cluster::start);
-    invoicing.awaitHome();
+    invoicing.awaitHost();
     return new Result(
         faults,
         invoicing.instances.tokens().size(),

@@ -22,7 +22,7 @@ class TimeoutChangeTest {
   @Test
   void one_process_acts_at_a_time_while_the_timeout_is_lowered() {
     Invoicing shop = new Invoicing(1, 0, LONG);
-    String home = shop.awaitHome();
+    String home = shop.awaitHost();
     shop.lead(home);
     for (String other : shop.cluster.others(home)) {
       restart(shop, other, SHORT);
@@ -34,10 +34,10 @@ class TimeoutChangeTest {
   @Test
   void one_process_acts_at_a_time_while_the_timeout_is_raised() {
     Invoicing shop = new Invoicing(1, 0, SHORT);
-    String first = shop.awaitHome();
+    String first = shop.awaitHost();
     restart(shop, first, LONG);
-    while (!shop.awaitHome().equals(first)) {
-      restart(shop, shop.awaitHome(), SHORT);
+    while (!shop.awaitHost().equals(first)) {
+      restart(shop, shop.awaitHost(), SHORT);
     }
 
     cutOff(shop, first);
@@ -48,7 +48,7 @@ class TimeoutChangeTest {
     cluster.terminate(name);
     cluster.configure(name, config);
     cluster.start(name);
-    shop.awaitHome();
+    shop.awaitHost();
   }
 
   private static void cutOff(Invoicing shop, String home) {
@@ -58,6 +58,6 @@ class TimeoutChangeTest {
     shop.cluster.isolate(home);
     shop.awaitNext(token);
     shop.cluster.heal();
-    shop.awaitHome();
+    shop.awaitHost();
   }
 }

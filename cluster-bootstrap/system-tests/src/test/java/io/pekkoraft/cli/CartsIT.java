@@ -37,9 +37,9 @@ class CartsIT {
       "-Dpekko-raft.election-timeout=2s -Dpekko-raft.downing.stop-after=8s";
 
   private final Path project = Path.of(System.getProperty("raft.carts"));
-  private final int port = FreePorts.takeInARow(4);
-  private final int httpPort = FreePorts.takeInARow(4);
-  private final int managementPort = FreePorts.takeInARow(4);
+  private final int port = FreePorts.takeConsecutive(4);
+  private final int httpPort = FreePorts.takeConsecutive(4);
+  private final int managementPort = FreePorts.takeConsecutive(4);
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

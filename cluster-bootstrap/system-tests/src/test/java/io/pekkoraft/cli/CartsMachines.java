@@ -20,9 +20,9 @@ import java.util.TreeMap;
 final class CartsMachines {
   private static final List<String> IDS = List.of("a", "b", "c", "d");
 
-  private final int port = FreePorts.takeInARow(IDS.size());
-  private final int httpPort = FreePorts.takeInARow(IDS.size());
-  private final int managementPort = FreePorts.takeInARow(IDS.size());
+  private final int port = FreePorts.takeConsecutive(IDS.size());
+  private final int httpPort = FreePorts.takeConsecutive(IDS.size());
+  private final int managementPort = FreePorts.takeConsecutive(IDS.size());
   private final CartsClient management = new CartsClient(managementPort);
   private final Map<String, RunningProgram> running = new TreeMap<>();
 

@@ -33,8 +33,8 @@ final class Manual implements AutoCloseable {
   private final Map<String, List<String>> commands = new LinkedHashMap<>();
   private final Map<String, String> replacements = new HashMap<>();
   private final List<RunningProgram> running = new ArrayList<>();
-  private final int port = FreePorts.takeInARow(PORTS);
-  private final int httpPort = FreePorts.takeInARow(PORTS);
+  private final int port = FreePorts.takeConsecutive(PORTS);
+  private final int httpPort = FreePorts.takeConsecutive(PORTS);
   private String exported = "";
 
   /**

@@ -24,8 +24,8 @@ class ReplacedNodeIT {
   @Test
   void a_new_start_runs_the_node_that_joined_instead_of_the_one_that_was_removed()
       throws Exception {
-    int port = FreePorts.takeInARow(2); // A joining node uses the next port.
-    int httpPort = FreePorts.takeInARow(2);
+    int port = FreePorts.takeConsecutive(2); // A joining node uses the next port.
+    int httpPort = FreePorts.takeConsecutive(2);
     try (RunningProgram cluster = runCluster(port, httpPort)) {
       cluster.awaitOutput("==> leader: a (pid ");
       Map<String, String> environment =

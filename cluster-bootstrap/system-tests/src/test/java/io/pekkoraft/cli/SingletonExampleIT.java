@@ -28,7 +28,7 @@ class SingletonExampleIT {
   void the_token_grows_when_the_host_is_killed() {
     try (RunningProgram run =
         Program.of("bash", Path.of(System.getProperty("raft.singleton"), "run"))
-            .variable("SINGLETON_PORT", FreePorts.takeInARow(3))
+            .variable("SINGLETON_PORT", FreePorts.takeConsecutive(3))
             .variable("JAVA_HOME", System.getProperty("java.home"))
             .start()) {
       MatchResult first = awaitHostThatAnswersAll(run, 0);

@@ -53,7 +53,7 @@ class ProceduresIT {
       }
       """;
 
-  private final int port = FreePorts.takeInARow(IDS.length());
+  private final int port = FreePorts.takeConsecutive(IDS.length());
   private final Map<Character, RunningProgram> nodes = new HashMap<>();
 
   private String build;

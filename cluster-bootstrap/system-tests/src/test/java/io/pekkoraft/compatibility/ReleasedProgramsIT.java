@@ -241,14 +241,14 @@ class ReleasedProgramsIT {
   void the_carts_store_an_item_and_their_projection_counts_it(Release release) throws IOException {
     Path project = project(release, "carts");
     maven(project, "package");
-    int port = FreePorts.takeInARow(3);
+    int port = FreePorts.takeConsecutive(3);
     RunningProgram carts =
         start(
             Program.of("bash", project.resolve("run"))
                 .variable("JAVA_HOME", System.getProperty("java.home"))
                 .variable("JAVA_TOOL_OPTIONS", "-Dpekko-raft.downing.stop-after=20s")
-                .variable("CARTS_PORT", FreePorts.takeInARow(3))
-                .variable("CARTS_MANAGEMENT_PORT", FreePorts.takeInARow(3))
+                .variable("CARTS_PORT", FreePorts.takeConsecutive(3))
+                .variable("CARTS_MANAGEMENT_PORT", FreePorts.takeConsecutive(3))
                 .variable("CARTS_HTTP_PORT", port));
     carts.awaitOutput("Try this");
     String cart = "200 {\"items\":{\"tea\":2}}";

@@ -32,7 +32,7 @@ public final class NodeContext {
   private final RoleSettings settings;
   private final NodePorts ports;
   private final Header own;
-  private final JournalWriter journal;
+  private final LogWriter journal;
   private final Outbox outbox = new Outbox();
   private final PeerBootIds bootIds = new PeerBootIds();
   private final LeaderContact contact;
@@ -55,7 +55,7 @@ public final class NodeContext {
             identity.bootId(),
             ports.features());
     this.state = new NodeState(identity.configuration());
-    this.journal = new JournalWriter(ports);
+    this.journal = new LogWriter(ports);
     this.contact = new LeaderContact(ports.monotonicNanos(), settings.electionTimeoutNanos());
   }
 

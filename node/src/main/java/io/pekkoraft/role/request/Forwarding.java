@@ -4,7 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.ForwardedOnce;
+import io.pekkoraft.message.DuplicateRequestFilter;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
@@ -25,7 +25,7 @@ public final class Forwarding {
   private final NodeContext node;
   private final Forwards forwards;
   private final ForwardReplies replies;
-  private final ForwardedOnce forwardedOnce = new ForwardedOnce();
+  private final DuplicateRequestFilter forwardedOnce = new DuplicateRequestFilter();
 
   public Forwarding(NodeContext node, Forwards forwards, ForwardReplies replies) {
     this.node = node;

@@ -6,7 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.ForwardedOnce;
+import io.pekkoraft.message.DuplicateRequestFilter;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Forwarded;
@@ -189,7 +189,7 @@ public final class Forwards {
   /**
    * Returns the requests that this term's leader has not acknowledged in time, for example because
    * a connection broke. Resending them unchanged is safe, because the leader drops duplicates
-   * ({@link ForwardedOnce}).
+   * ({@link DuplicateRequestFilter}).
    */
   public List<Forwarded> dueForResend(long term, long nowNanos) {
     InTerm newest = terms.peekLast();

@@ -21,7 +21,7 @@ public final class LogBudget {
    * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag,
    * and then accepts no more commands, whether from clients or from the leader.
    */
-  private static final int MAX_ROOMS = UnloadRule.MAX_ROOMS;
+  private static final int MAX_BUDGET_FACTOR = UnloadRule.MAX_BUDGET_FACTOR;
 
   /** The multiple of the budget up to which a snapshot is postponed for a lagging follower. */
   private static final int LAGGING_FOLLOWER_FACTOR = 3;
@@ -35,7 +35,7 @@ public final class LogBudget {
   private final StateSize stateSize;
   private final long configuredBytes;
   private final UnloadRule unloading;
-  private final Trickle trickle = new Trickle();
+  private final RepairRateLimit repairLimit = new RepairRateLimit();
 
   /** The state machine's error from the last snapshot attempt, or an empty string. */
   private String unwritable = "";
@@ -55,7 +55,7 @@ public final class LogBudget {
     this.retention = retention;
     this.stateSize = stateSize;
     // The hard limit must not overflow.
-    this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_ROOMS);
+    this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_BUDGET_FACTOR);
     this.unloading = new UnloadRule(configuredBytes);
   }
 
@@ -65,7 +65,7 @@ public final class LogBudget {
 
   /** Returns the hard limit on the log's heap usage, above which commands are refused. */
   public long limitBytes() {
-    return heapBytes(MAX_ROOMS);
+    return heapBytes(MAX_BUDGET_FACTOR);
   }
 
   /**
@@ -99,7 +99,7 @@ public final class LogBudget {
    */
   boolean isExceeded() {
     return !hasRoom()
-        || log().retainedBytes() + log().unloadedBytes() - limitBytes() > MAX_ROOMS * diskBytes();
+        || log().retainedBytes() + log().unloadedBytes() - limitBytes() > MAX_BUDGET_FACTOR * diskBytes();
   }
 
   /** Returns whether the log's heap usage is at most half of the hard limit. */
@@ -113,7 +113,7 @@ public final class LogBudget {
    */
   boolean isHalfUsed() {
     return !isHalfEmpty()
-        || log().unloadedBytes() > MAX_ROOMS / 2 * diskBytes()
+        || log().unloadedBytes() > MAX_BUDGET_FACTOR / 2 * diskBytes()
         || retention.isScarce();
   }
 
@@ -151,13 +151,13 @@ public final class LogBudget {
 
   /** While snapshots fail, the log may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean exceedsKeptLog(long extraBytes) {
-    long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_ROOMS * diskBytes();
+    long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes();
     return isUnwritable()
         && beyondRooms - limitBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
   }
 
   /**
-   * Returns whether the log is full because snapshots fail, and accepts only a {@link Trickle} of
+   * Returns whether the log is full because snapshots fail, and accepts only a {@link RepairRateLimit} of
    * commands.
    */
   public boolean awaitsRepair() {
@@ -166,12 +166,12 @@ public final class LogBudget {
 
   /** Returns whether a leader that {@link #awaitsRepair} may append a command of this size. */
   public boolean takesForRepair(int bytes) {
-    return trickle.admits(bytes, node.monotonicNanos());
+    return repairLimit.admits(bytes, node.monotonicNanos());
   }
 
   /** Returns whether a follower that {@link #holdsBack} may accept these entries anyway. */
   public boolean takesForRepair(List<LogEntry> entries) {
-    return isUnwritable() && trickle.admits(entries, node.monotonicNanos());
+    return isUnwritable() && repairLimit.admits(entries, node.monotonicNanos());
   }
 
   /** Describes the failure and the remedy; empty if the state can be written. */
@@ -194,7 +194,7 @@ public final class LogBudget {
   /** A member that has stopped applying may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean fillsDisk() {
     return applying.passedOverIndex() > 0
-        && log().unloadedBytes() - MAX_ROOMS * diskBytes() - limitBytes()
+        && log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes() - limitBytes()
             > node.settings().snapshots().keptLogBytes();
   }
 
@@ -246,7 +246,7 @@ public final class LogBudget {
    * machine cannot write snapshots, unloading continues beyond that limit.
    */
   void unload(long appliedIndex) {
-    if (log().unloadedBytes() < MAX_ROOMS * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
+    if (log().unloadedBytes() < MAX_BUDGET_FACTOR * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
       node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
     }
   }

@@ -154,7 +154,7 @@ public final class Tls {
      */
     public void logHandshakeFailure(Throwable refusal) {
       String cause = String.valueOf(refusal.getMessage());
-      if (isForCertificate(refusal)
+      if (isCertificateFailure(refusal)
           && loggedCauses.size() < MAX_LOGGED_CAUSES
           && loggedCauses.add(cause)) {
         LOG.warn(
@@ -191,7 +191,7 @@ public final class Tls {
    * close mid-handshake. Such a peer sends a plaintext alert where encrypted data is expected,
    * which appears as a padding error.
    */
-  static boolean isForCertificate(Throwable refusal) {
+  static boolean isCertificateFailure(Throwable refusal) {
     return refusal instanceof SSLPeerUnverifiedException
         || (refusal instanceof SSLHandshakeException
             && !(refusal instanceof SslHandshakeTimeoutException)

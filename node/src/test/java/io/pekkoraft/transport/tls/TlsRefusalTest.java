@@ -13,13 +13,13 @@ class TlsRefusalTest {
   @Test
   void timeouts_and_aborted_handshakes_are_not_blamed_on_certificates() {
     assertThat(
-            Tls.isForCertificate(
+            Tls.isCertificateFailure(
                 new SSLHandshakeException("Received fatal alert: certificate_unknown")))
         .isTrue();
     assertThat(
-            Tls.isForCertificate(
+            Tls.isCertificateFailure(
                 new SSLException("Insufficient buffer remaining for AEAD cipher fragment (2)")))
         .isFalse();
-    assertThat(Tls.isForCertificate(new SslHandshakeTimeoutException("late"))).isFalse();
+    assertThat(Tls.isCertificateFailure(new SslHandshakeTimeoutException("late"))).isFalse();
   }
 }

@@ -28,7 +28,7 @@ public final class SnapshotFiles implements AutoCloseable {
    * effects) precedes the state machine's bytes. Such files have a higher format version, so that
    * older builds do not pass the prefix to the state machine.
    */
-  public static final long PROTOCOLS_OWN = 0x5052534553534E53L;
+  public static final long PROTOCOL_STATE_MAGIC = 0x5052534553534E53L;
 
   static final String TEMPORARY = "temporary-";
 

@@ -17,7 +17,7 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   private static final long MAGIC = 0x5052534E41505452L; // "PRSNAPTR"
   private static final int VERSION = 1;
 
-  /** The same layout, for content that begins with {@link SnapshotFiles#PROTOCOLS_OWN}. */
+  /** The same layout, for content that begins with {@link SnapshotFiles#PROTOCOL_STATE_MAGIC}. */
   private static final int VERSION_WITH_PROTOCOL_STATE = 2;
 
   private static final int END_BYTES = 28;
@@ -36,7 +36,7 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   }
 
   private static int version(long first) {
-    return first == SnapshotFiles.PROTOCOLS_OWN ? VERSION_WITH_PROTOCOL_STATE : VERSION;
+    return first == SnapshotFiles.PROTOCOL_STATE_MAGIC ? VERSION_WITH_PROTOCOL_STATE : VERSION;
   }
 
   /**

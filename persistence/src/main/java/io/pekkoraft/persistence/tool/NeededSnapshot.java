@@ -8,7 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
  * @param group the name of its group
  */
 record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor descriptor) {
-  static final String WHAT_HELPS =
+  static final String ADVICE =
       "Put it back from a copy, or let the member come back as a new one: the others have what it"
           + " acknowledged";
 
@@ -19,6 +19,6 @@ record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor des
         + "] depends on it (index "
         + descriptor.index()
         + "): a start refuses the member. "
-        + WHAT_HELPS;
+        + ADVICE;
   }
 }

@@ -126,7 +126,7 @@ final class SnapshotFileCommands {
       consequence =
           "A member that needs this file cannot start. To find out, verify the whole data"
               + " directory. "
-              + NeededSnapshot.WHAT_HELPS;
+              + NeededSnapshot.ADVICE;
     } else {
       consequence = "No log depends on it, so the node starts without it. Check the disk";
     }

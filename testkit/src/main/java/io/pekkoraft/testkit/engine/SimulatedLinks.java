@@ -50,16 +50,16 @@ public final class SimulatedLinks {
     private long lastDeliveryNanos;
 
     /** Changes the link's conditions. Later messages may overtake those already in flight. */
-    public void set(Weather weather) {
+    public void set(LinkConditions conditions) {
       lastDeliveryNanos = 0;
       triples = true;
-      drop = weather.drop();
-      duplicate = weather.duplicate();
-      reorder = weather.reorder();
-      minDelayNanos = weather.minDelayNanos();
-      maxDelayNanos = weather.maxDelayNanos();
-      tail = weather.tail();
-      tailNanos = weather.tailNanos();
+      drop = conditions.drop();
+      duplicate = conditions.duplicate();
+      reorder = conditions.reorder();
+      minDelayNanos = conditions.minDelayNanos();
+      maxDelayNanos = conditions.maxDelayNanos();
+      tail = conditions.tail();
+      tailNanos = conditions.tailNanos();
     }
 
     public void calm() {

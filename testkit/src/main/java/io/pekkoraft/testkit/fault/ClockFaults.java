@@ -14,7 +14,7 @@ final class ClockFaults {
     int member = world.victim(random);
     long upTo = random.nextLong(20 * NANOS_PER_MS, 1_500 * NANOS_PER_MS);
     world.delayTimers(member, upTo);
-    world.later(2 * world.aWhile(random), () -> world.delayTimers(member, 0));
+    world.later(2 * world.randomDuration(random), () -> world.delayTimers(member, 0));
     return world.name(member) + " by up to " + upTo / NANOS_PER_MS + " ms";
   }
 
@@ -26,7 +26,7 @@ final class ClockFaults {
     if (!world.stopClock(member)) {
       return null;
     }
-    world.later(world.aWhile(random), () -> world.resumeClock(member));
+    world.later(world.randomDuration(random), () -> world.resumeClock(member));
     return world.name(member);
   }
 }

@@ -15,7 +15,7 @@ final class DiskFaults {
       return null;
     }
     world.failNextWrite(member);
-    restartIfFailed(world, member, world.aWhile(random));
+    restartIfFailed(world, member, world.randomDuration(random));
     return world.name(member);
   }
 
@@ -33,7 +33,7 @@ final class DiskFaults {
   static String full(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.fillDisk(member, true);
-    long duration = world.aWhile(random);
+    long duration = world.randomDuration(random);
     world.later(duration, () -> world.fillDisk(member, false));
     restartIfFailed(world, member, duration + 1);
     return world.name(member) + " for " + duration / NANOS_PER_MS + " ms";
@@ -45,7 +45,7 @@ final class DiskFaults {
       return null;
     }
     world.slowDisk(member, random.nextLong(10, 3000));
-    world.later(world.aWhile(random), () -> world.slowDisk(member, 1));
+    world.later(world.randomDuration(random), () -> world.slowDisk(member, 1));
     return world.name(member);
   }
 
@@ -55,7 +55,7 @@ final class DiskFaults {
       return null;
     }
     world.holdWrites(member, true);
-    world.later(world.aWhile(random), () -> world.holdWrites(member, false));
+    world.later(world.randomDuration(random), () -> world.holdWrites(member, false));
     return world.name(member);
   }
 
@@ -75,21 +75,21 @@ final class DiskFaults {
   static String refuseSnapshots(World world, SplittableRandom random) {
     int member = world.any(random);
     world.refuseSnapshots(member, true);
-    world.later(5 * world.aWhile(random), () -> world.refuseSnapshots(member, false));
+    world.later(5 * world.randomDuration(random), () -> world.refuseSnapshots(member, false));
     return world.name(member);
   }
 
   static String hideSnapshotParts(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.hideSnapshotParts(member, true);
-    world.later(2 * world.aWhile(random), () -> world.hideSnapshotParts(member, false));
+    world.later(2 * world.randomDuration(random), () -> world.hideSnapshotParts(member, false));
     return world.name(member);
   }
 
   static String flipSnapshotParts(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.flipSnapshotParts(member, true);
-    world.later(2 * world.aWhile(random), () -> world.flipSnapshotParts(member, false));
+    world.later(2 * world.randomDuration(random), () -> world.flipSnapshotParts(member, false));
     return world.name(member);
   }
 
@@ -99,7 +99,7 @@ final class DiskFaults {
     if (!world.damage(member)) {
       return null;
     }
-    world.restartLater(member, world.aWhile(random));
+    world.restartLater(member, world.randomDuration(random));
     return world.name(member);
   }
 
@@ -109,7 +109,7 @@ final class DiskFaults {
     if (!world.wipe(member)) {
       return null;
     }
-    world.restartLater(member, world.aWhile(random));
+    world.restartLater(member, world.randomDuration(random));
     return world.name(member);
   }
 }

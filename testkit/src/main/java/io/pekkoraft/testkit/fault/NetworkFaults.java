@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.testkit.engine.Weather;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class NetworkFaults {
   }
 
   private static void healLater(World world, SplittableRandom random) {
-    world.later(world.aWhile(random) + 200 * NANOS_PER_MS, world::heal);
+    world.later(world.randomDuration(random) + 200 * NANOS_PER_MS, world::heal);
   }
 
   // --- cuts
@@ -233,10 +233,10 @@ final class NetworkFaults {
   // --- link conditions
 
   /** Gives all links new random rates of delay, loss and duplication. */
-  static String weather(World world, SplittableRandom random) {
-    Weather weather = Weather.any(random);
-    forAllLinks(world, (from, to) -> world.weather(from, to, weather));
-    return weather.toString();
+  static String randomizeLinks(World world, SplittableRandom random) {
+    LinkConditions conditions = LinkConditions.any(random);
+    forAllLinks(world, (from, to) -> world.setLinkConditions(from, to, conditions));
+    return conditions.toString();
   }
 
   /** Delays and reorders either the outgoing or the incoming messages of one member. */
@@ -244,12 +244,12 @@ final class NetworkFaults {
     int member = world.victim(random);
     boolean sending = random.nextBoolean();
     long max = random.nextLong(500 * NANOS_PER_MS, 10_000 * NANOS_PER_MS);
-    Weather slow = new Weather(0, 0, true, NANOS_PER_MS / 2, max, 0, 0);
+    LinkConditions slow = new LinkConditions(0, 0, true, NANOS_PER_MS / 2, max, 0, 0);
     SplittableRandom after = random.split();
     for (int other = 0; other < world.size(); other++) {
-      world.weather(sending ? member : other, sending ? other : member, slow);
+      world.setLinkConditions(sending ? member : other, sending ? other : member, slow);
     }
-    world.later(world.aWhile(random), () -> weather(world, after));
+    world.later(world.randomDuration(random), () -> randomizeLinks(world, after));
     return world.name(member) + " up to " + max / NANOS_PER_MS + " ms";
   }
 
@@ -258,7 +258,7 @@ final class NetworkFaults {
     int member = world.victim(random);
     long bytesPerSecond = random.nextLong(20_000, random.nextBoolean() ? 60_000 : 1_000_000);
     world.throttle(member, bytesPerSecond);
-    world.later(10 * world.aWhile(random), () -> world.throttle(member, 0));
+    world.later(10 * world.randomDuration(random), () -> world.throttle(member, 0));
     return world.name(member) + " to " + bytesPerSecond + " B/s";
   }
 
@@ -269,11 +269,11 @@ final class NetworkFaults {
     if (from == to) {
       return null;
     }
-    Weather after = Weather.any(random);
-    world.weather(from, to, Weather.LOST);
+    LinkConditions after = LinkConditions.any(random);
+    world.setLinkConditions(from, to, LinkConditions.LOST);
     world.later(
         random.nextLong(5 * NANOS_PER_MS, 300 * NANOS_PER_MS),
-        () -> world.weather(from, to, after));
+        () -> world.setLinkConditions(from, to, after));
     return world.name(from) + "->" + world.name(to);
   }
 
@@ -304,7 +304,7 @@ final class NetworkFaults {
       world.propose(leader, 16, 2_000 * NANOS_PER_MS);
     }
     boolean kill = random.nextBoolean();
-    long down = world.aWhile(random);
+    long down = world.randomDuration(random);
     world.later(
         random.nextLong(1_500 * NANOS_PER_MS, 5_000 * NANOS_PER_MS),
         () -> {

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.fault;
 
-import io.pekkoraft.testkit.engine.Weather;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ final class ProcessFaults {
   private ProcessFaults() {}
 
   static @Nullable String crash(World world, SplittableRandom random) {
-    return crash(world, world.victim(random), world.aWhile(random));
+    return crash(world, world.victim(random), world.randomDuration(random));
   }
 
   private static @Nullable String crash(World world, int member, long downNanos) {
@@ -32,7 +32,7 @@ final class ProcessFaults {
   static String powerLoss(World world, SplittableRandom random) {
     for (int member = 0; member < world.size(); member++) {
       if (world.isRunning(member)) {
-        crash(world, member, world.aWhile(random));
+        crash(world, member, world.randomDuration(random));
       }
     }
     return "all";
@@ -47,7 +47,7 @@ final class ProcessFaults {
     long duration =
         random.nextInt(8) == 0
             ? random.nextLong(5_000 * NANOS_PER_MS, 30_000 * NANOS_PER_MS)
-            : 100 * NANOS_PER_MS + world.aWhile(random);
+            : 100 * NANOS_PER_MS + world.randomDuration(random);
     world.pause(member);
     world.later(duration, () -> world.resume(member));
     return world.name(member) + " for " + duration / NANOS_PER_MS + " ms";
@@ -62,7 +62,7 @@ final class ProcessFaults {
   static String slowApply(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.slowApply(member, random.nextLong(10, 200));
-    world.later(2 * world.aWhile(random), () -> world.slowApply(member, 1));
+    world.later(2 * world.randomDuration(random), () -> world.slowApply(member, 1));
     return world.name(member);
   }
 
@@ -103,9 +103,9 @@ final class ProcessFaults {
       return null;
     }
     long max = random.nextLong(20 * NANOS_PER_MS, 300 * NANOS_PER_MS);
-    Weather slow = new Weather(0, 0, false, max / 2, max, 0, 0);
+    LinkConditions slow = new LinkConditions(0, 0, false, max / 2, max, 0, 0);
     for (int other = 0; other < world.size(); other++) {
-      world.weather(other, member, slow);
+      world.setLinkConditions(other, member, slow);
     }
     world.slowDisk(member, random.nextLong(10, 300));
     world.slowApply(member, random.nextLong(10, 100));
@@ -113,7 +113,7 @@ final class ProcessFaults {
         random.nextLong(2_000 * NANOS_PER_MS, 10_000 * NANOS_PER_MS),
         () -> {
           for (int other = 0; other < world.size(); other++) {
-            world.weather(other, member, Weather.CALM);
+            world.setLinkConditions(other, member, LinkConditions.CALM);
           }
           world.slowDisk(member, 1);
           world.slowApply(member, 1);

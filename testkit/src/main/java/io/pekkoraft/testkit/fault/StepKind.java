@@ -14,7 +14,7 @@ public enum StepKind {
   READS(ClientFaults::reads),
 
   // network
-  WEATHER(NetworkFaults::weather),
+  WEATHER(NetworkFaults::randomizeLinks),
   LAG(NetworkFaults::lag),
   BURST_LOSS(NetworkFaults::burstLoss),
   REPLAYED(NetworkFaults::replay),

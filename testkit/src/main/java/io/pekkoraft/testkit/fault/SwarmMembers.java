@@ -45,7 +45,7 @@ public final class SwarmMembers {
   }
 
   /** Declares that operators change the membership in this run. */
-  public void expectOthers() {
+  public void expectMembershipChanges() {
     change = true;
   }
 
@@ -191,7 +191,7 @@ public final class SwarmMembers {
   }
 
   /** Returns whether all readmissions are complete. */
-  public boolean areWhole() {
+  public boolean allReadmitted() {
     Configuration now = simulation.configuration();
     return !readmits
         || (!now.isJoint()

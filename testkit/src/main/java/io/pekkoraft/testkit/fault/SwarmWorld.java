@@ -16,7 +16,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulatedTransport;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.engine.Weather;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -62,7 +62,7 @@ public final class SwarmWorld implements World {
     for (int from = 0; from < size(); from++) {
       throttle(from, 0);
       for (int to = 0; to < size(); to++) {
-        weather(from, to, Weather.CALM);
+        setLinkConditions(from, to, LinkConditions.CALM);
       }
     }
     simulation.options().setDisk(100_000, 1_000_000);
@@ -139,8 +139,8 @@ public final class SwarmWorld implements World {
   }
 
   @Override
-  public void weather(int from, int to, Weather weather) {
-    network.link(from, to).set(weather);
+  public void setLinkConditions(int from, int to, LinkConditions conditions) {
+    network.link(from, to).set(conditions);
   }
 
   @Override

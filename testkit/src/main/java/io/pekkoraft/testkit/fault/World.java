@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.testkit.engine.Weather;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public interface World {
 
   void heal(int from, int to);
 
-  void weather(int from, int to, Weather weather);
+  void setLinkConditions(int from, int to, LinkConditions conditions);
 
   /**
    * Limits a member's outgoing bandwidth.
@@ -188,7 +188,7 @@ public interface World {
   }
 
   /** Returns a random duration, usually below 1.5 election timeouts and at most 5. */
-  default long aWhile(SplittableRandom random) {
+  default long randomDuration(SplittableRandom random) {
     long electionTimeout = electionTimeoutNanos();
     return random.nextLong(random.nextInt(4) == 0 ? 5 * electionTimeout : electionTimeout * 3 / 2);
   }

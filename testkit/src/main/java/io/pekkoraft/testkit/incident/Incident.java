@@ -7,7 +7,7 @@ import io.pekkoraft.observe.FlightRecord.Decision;
 import io.pekkoraft.observe.FlightRecord.Message;
 import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.testkit.incident.RecordChecks.Violation;
-import io.pekkoraft.testkit.picture.MessageWords;
+import io.pekkoraft.testkit.picture.MessageDescriptions;
 import io.pekkoraft.testkit.picture.Recording;
 import io.pekkoraft.testkit.picture.Recording.Fate;
 import io.pekkoraft.testkit.picture.Recording.Sort;
@@ -88,7 +88,7 @@ public final class Incident {
             .orElse(0);
     recording =
         new Recording(
-            members.stream().map(NodeId::value).toList(), FIELDS, MessageWords.KINDS, MOST_STEPS);
+            members.stream().map(NodeId::value).toList(), FIELDS, MessageDescriptions.KINDS, MOST_STEPS);
     if (firstNanos != 0) {
       recording.beganAt(Instant.EPOCH.plusNanos(firstNanos));
     }
@@ -237,7 +237,7 @@ public final class Incident {
   }
 
   private Recording.Message message(Event event, Message message, long atNanos) {
-    MessageWords.Words words = MessageWords.of(message);
+    MessageDescriptions.Words words = MessageDescriptions.of(message);
     return recording.sent(
         atNanos,
         words.kind(),

@@ -45,7 +45,7 @@ public abstract class RunRecorder implements Recorder {
    */
   protected RunRecorder(List<String> lanes, Set<String> withoutFields, int maxSteps) {
     this.fields = MemberRow.FIELDS.stream().filter(name -> !withoutFields.contains(name)).toList();
-    this.recording = new Recording(lanes, fields, MessageWords.KINDS, maxSteps);
+    this.recording = new Recording(lanes, fields, MessageDescriptions.KINDS, maxSteps);
     this.cuts = new Cuts(recording);
   }
 
@@ -139,7 +139,7 @@ public abstract class RunRecorder implements Recorder {
    */
   protected final Message sent(
       int from, int to, PeerMessage message, Function<byte[], String> commands) {
-    MessageWords.Words words = MessageWords.of(message, commands);
+    MessageDescriptions.Words words = MessageDescriptions.of(message, commands);
     return recording.sent(nowNanos(), words.kind(), from, to, words.values());
   }
 

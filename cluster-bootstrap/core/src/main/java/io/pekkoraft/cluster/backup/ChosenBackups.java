@@ -176,7 +176,7 @@ public final class ChosenBackups {
             .filter(ChosenBackups::mayBePartition)
             .map(backup -> backup.group().group())
             .toList();
-    return PartitionNames.missingBeside(partitions).stream()
+    return PartitionNames.missingSiblings(partitions).stream()
         .filter(group -> !groups.containsKey(group))
         .toList();
   }

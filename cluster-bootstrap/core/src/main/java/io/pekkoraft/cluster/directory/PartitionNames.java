@@ -27,7 +27,7 @@ public record PartitionNames(String whole, int count) {
    * Returns the partitions that are missing from the given groups, although a sibling is present.
    * Partitions are numbered from 0, so a series that includes {@code NAME-N-of-N} is ignored.
    */
-  public static List<String> missingBeside(Collection<String> groups) {
+  public static List<String> missingSiblings(Collection<String> groups) {
     return groups.stream()
         .map(PartitionNames::ofGroup)
         .distinct()

@@ -138,7 +138,7 @@ public final class Formation {
                 FormationSender.actorName(settings.identity().group()),
                 Props.empty(),
                 FormationMessage.class,
-                speaker(settings)));
+                senderResolver(settings)));
   }
 
   /**
@@ -151,15 +151,15 @@ public final class Formation {
     return actor.thenCompose(Host.of(system)::stopActor);
   }
 
-  private Transport.Speaker<FormationMessage> speaker(Settings settings) {
-    return new Transport.Speaker<>() {
+  private Transport.SenderResolver<FormationMessage> senderResolver(Settings settings) {
+    return new Transport.SenderResolver<>() {
       @Override
       public @Nullable String of(FormationMessage message) {
         return FormationSender.speaker(message, settings);
       }
 
       @Override
-      public void saidBy(String process, FormationMessage message) {
+      public void onWrongProcess(String process, FormationMessage message) {
         if (message instanceof MembersReply reply) {
           tell(new ReplyFromOtherAddress(process, reply));
         }

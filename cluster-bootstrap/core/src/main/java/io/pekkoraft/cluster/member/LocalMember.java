@@ -328,7 +328,7 @@ public final class LocalMember extends MemberRequests {
    * Sets a source of additional problems for {@link #why}. The supplier may be called on any
    * thread.
    */
-  public void remarkBy(Supplier<String> problemOrEmpty) {
+  public void setProblemSource(Supplier<String> problemOrEmpty) {
     remark = problemOrEmpty;
   }
 

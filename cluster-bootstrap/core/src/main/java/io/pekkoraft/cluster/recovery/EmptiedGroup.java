@@ -52,7 +52,7 @@ public final class EmptiedGroup {
     }
     if (before == null
         && left.isEmpty()
-        && !PartitionNames.missingBeside(parts.keySet()).contains(name)) {
+        && !PartitionNames.missingSiblings(parts.keySet()).contains(name)) {
       throw OperatorException.refused(
           "these directories know of no group '%s', but of %s".formatted(name, parts.keySet()));
     }

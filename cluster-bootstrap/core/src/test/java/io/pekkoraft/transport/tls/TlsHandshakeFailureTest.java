@@ -76,7 +76,7 @@ class TlsHandshakeFailureTest {
     deliver(client, server); // the server replies, and now expects encrypted data
     ChannelFuture unused = client.close();
     deliver(client, server);
-    assertThat(Tls.isForCertificate(handshake.cause())).as("%s", handshake.cause()).isFalse();
+    assertThat(Tls.isCertificateFailure(handshake.cause())).as("%s", handshake.cause()).isFalse();
   }
 
   @Test
@@ -87,6 +87,6 @@ class TlsHandshakeFailureTest {
     deliver(client, server);
     deliver(server, client);
     deliver(client, server);
-    assertThat(Tls.isForCertificate(handshake.cause())).as("%s", handshake.cause()).isTrue();
+    assertThat(Tls.isCertificateFailure(handshake.cause())).as("%s", handshake.cause()).isTrue();
   }
 }

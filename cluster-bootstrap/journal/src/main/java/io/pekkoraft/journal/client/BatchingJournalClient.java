@@ -52,7 +52,7 @@ public final class BatchingJournalClient implements JournalClient {
   private final GroupLink link;
   private final ChangeSender sender;
   private final PageReader reader;
-  private final NewsWatch news;
+  private final TopicWatch news;
   private final CloseSender closes;
 
   /**
@@ -73,7 +73,7 @@ public final class BatchingJournalClient implements JournalClient {
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
     // The watch has its own reader, so that its timeouts in an idle journal are not counted.
-    this.news = new NewsWatch(link, new PageReader(link));
+    this.news = new TopicWatch(link, new PageReader(link));
     this.closes = new CloseSender(link, sender);
   }
 
@@ -287,12 +287,12 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
-  public CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch) {
+  public CompletableFuture<Void> awaitWrite(Topic topic, long index, long epoch) {
     return news.await(topic, index, epoch);
   }
 
   @Override
-  public CompletableFuture<Void> passStamp(long stamp) {
+  public CompletableFuture<Void> advanceClockPast(long stamp) {
     return closes.close(Stamps.micros(stamp));
   }
 

@@ -143,13 +143,13 @@ public interface JournalClient extends AutoCloseable {
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
    *     you no longer wait
    */
-  CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch);
+  CompletableFuture<Void> awaitWrite(Topic topic, long index, long epoch);
 
   /**
    * Advances the partition's clock so that all future stamps exceed the given one. A read with
    * {@link #seenSoFar} then includes all items up to that stamp. Concurrent calls share a command.
    */
-  CompletableFuture<Void> passStamp(long stamp);
+  CompletableFuture<Void> advanceClockPast(long stamp);
 
   /** Sends an import or export operation. Operations for the same id keep their order. */
   CompletionStage<Void> migrate(MigrationOperation operation);

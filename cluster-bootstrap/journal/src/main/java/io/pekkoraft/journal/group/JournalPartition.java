@@ -317,7 +317,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         new JournalMachine(store, settings.partitioning().count(), policy, allowedVersion);
     LocalMember member =
         groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
-    member.remarkBy(ProjectionWatch.of(here.system())::remark);
+    member.setProblemSource(ProjectionWatch.of(here.system())::remark);
     hosted = new Hosted(member, store);
     return member;
   }

@@ -128,7 +128,7 @@ public final class JournalInventory {
                 ? completedFuture(stamp)
                 : CompletableFuture.allOf(
                         partitions.stream()
-                            .map(it -> it.passStamp(stamp))
+                            .map(it -> it.advanceClockPast(stamp))
                             .toArray(CompletableFuture<?>[]::new))
                     .thenApply(passed -> stamp));
   }

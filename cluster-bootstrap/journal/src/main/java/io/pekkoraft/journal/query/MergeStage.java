@@ -188,7 +188,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         boolean isBehind = cursor.last < needed;
         long stored = mode == QueryMode.LIVE ? cursor.last : cursor.firstLast;
         if (isBehind && !hasNews) {
-          request(client.passStamp(latest), passed -> hasNews = true);
+          request(client.advanceClockPast(latest), passed -> hasNews = true);
         } else if (isBehind || cursor.position < Math.max(needed, stored)) {
           read();
         } else if (mode == QueryMode.LIVE) {
@@ -200,7 +200,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         if (hasNews && !isTimerActive(pauseTimer)) {
           read();
         } else if (!hasNews && news == null) {
-          news = client.awaitNews(query.topic(), cursor.index, cursor.epoch);
+          news = client.awaitWrite(query.topic(), cursor.index, cursor.epoch);
           whenDone(news, grown -> hasNews = true);
         }
       }

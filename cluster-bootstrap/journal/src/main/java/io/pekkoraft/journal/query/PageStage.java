@@ -152,7 +152,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       } else if (page.last() >= end) {
         completeStage();
       } else {
-        awaitNews(page);
+        awaitWrite(page);
       }
     }
 
@@ -167,11 +167,11 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       }
     }
 
-    private void awaitNews(JournalPage<T> page) {
+    private void awaitWrite(JournalPage<T> page) {
       if (page.items().isEmpty() && !settings.pauseAfterEmptyRead().isZero()) {
         scheduleOnce(TIMER, settings.pauseAfterEmptyRead());
       }
-      await(client.awaitNews(query.topic(), page.index(), page.epoch()), news -> readIfDue());
+      await(client.awaitWrite(query.topic(), page.index(), page.epoch()), news -> readIfDue());
     }
 
     private void onFailure(Throwable failure) {

@@ -285,7 +285,7 @@ class BatchingJournalClientTest {
     caller.call(
         c ->
             c.write("full", 0, event(1, 3000))
-                .thenCombine(c.passStamp(1), (stored, passed) -> true));
+                .thenCombine(c.advanceClockPast(1), (stored, passed) -> true));
 
     assertThat(numbers(caller, "full")).containsExactly(1L);
   }
@@ -400,7 +400,7 @@ class BatchingJournalClientTest {
       JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
       int readsBefore = caller.traffic.reads;
       CompletableFuture<Void> news =
-          caller.start(c -> all(100, n -> c.awaitNews(Topic.newIds(), page.index(), page.epoch())));
+          caller.start(c -> all(100, n -> c.awaitWrite(Topic.newIds(), page.index(), page.epoch())));
       cluster.elapse(TIMEOUT.plusMillis(20));
       assertThat(news).isNotDone();
       assertThat(caller.traffic.reads - readsBefore).isLessThanOrEqualTo(3);
@@ -413,7 +413,7 @@ class BatchingJournalClientTest {
           .extracting(StampedId::persistenceId)
           .containsExactly("news|" + process);
 
-      caller.start(c -> c.awaitNews(Topic.newIds(), next.index(), next.epoch())).cancel(false);
+      caller.start(c -> c.awaitWrite(Topic.newIds(), next.index(), next.epoch())).cancel(false);
       cluster.elapse(TIMEOUT.plusSeconds(1));
       int readsAfter = caller.traffic.reads;
       writer.call(c -> write(c, "news|" + process, 2));
@@ -432,7 +432,7 @@ class BatchingJournalClientTest {
     recovering.call(c -> c.open("other"));
     JournalPage<StampedId> page = waiting.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
     CompletableFuture<Void> news =
-        waiting.start(c -> c.awaitNews(Topic.newIds(), page.index(), page.epoch()));
+        waiting.start(c -> c.awaitWrite(Topic.newIds(), page.index(), page.epoch()));
 
     group.restore(backup);
 
@@ -458,7 +458,7 @@ class BatchingJournalClientTest {
     Caller caller = in(group.leader());
     JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
     CompletableFuture<Void> news =
-        caller.start(c -> c.awaitNews(Topic.newIds(), MAX_VALUE, page.epoch()));
+        caller.start(c -> c.awaitWrite(Topic.newIds(), MAX_VALUE, page.epoch()));
     JournalRequestException sent =
         caller.failure(
             c -> {

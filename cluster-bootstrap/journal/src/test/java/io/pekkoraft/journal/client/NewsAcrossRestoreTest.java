@@ -46,7 +46,7 @@ class NewsAcrossRestoreTest {
   }
 
   private CompletableFuture<Void> await(String id, JournalPage<?> page) {
-    return client.start(it -> it.awaitNews(Topic.eventsOf(id), page.index(), page.epoch()));
+    return client.start(it -> it.awaitWrite(Topic.eventsOf(id), page.index(), page.epoch()));
   }
 
   @Test

@@ -160,13 +160,13 @@ class UnavailableMemberTest {
       JournalPage<StampedEvent> known = page;
       within(
           SOON,
-          ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
+          ask(client -> client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
       page = within(AT_ONCE, lastPage());
       assertThat(page.last()).isEqualTo(i + 2);
     }
     JournalPage<StampedEvent> known = page;
     CompletableFuture<Void> news =
-        ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), known.index(), known.epoch()));
+        ask(client -> client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch()));
     cluster.elapse(Duration.ofSeconds(12));
     assertThat(news).isNotDone();
     entities.await(writer.append("x"));
@@ -184,7 +184,7 @@ class UnavailableMemberTest {
                 flight.message() instanceof ClientEnvelope
                     || flight.is(PeerMessage.ReadIndexRequest.class));
     CompletableFuture<Void> news =
-        ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), page.index(), page.epoch()));
+        ask(client -> client.awaitWrite(Topic.eventsOf("Diary|1"), page.index(), page.epoch()));
     cluster.elapse(Duration.ofSeconds(12));
     assertThat(news).isNotDone();
     assertThat(cluster.network().held()).isEmpty();

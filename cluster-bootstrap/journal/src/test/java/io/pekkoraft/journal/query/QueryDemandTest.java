@@ -57,7 +57,7 @@ class QueryDemandTest {
             (proxy, method, arguments) -> {
               Object result = method.invoke(real, arguments);
               if (result instanceof CompletionStage<?> stage) {
-                (method.getName().equals("awaitNews") ? waits : reads)
+                (method.getName().equals("awaitWrite") ? waits : reads)
                     .add(stage.toCompletableFuture());
               }
               return result;

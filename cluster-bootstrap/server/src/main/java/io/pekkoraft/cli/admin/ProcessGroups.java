@@ -230,7 +230,7 @@ public final class ProcessGroups {
     List<String> expected =
         inventory() instanceof RemoteAnswer.Inventory known
             ? known.partitions()
-            : PartitionNames.missingBeside(holders.keySet());
+            : PartitionNames.missingSiblings(holders.keySet());
     expected.forEach(name -> partitions.put(name, group(process, name)));
     holders.forEach((name, ofPartition) -> partitions.put(name, new Group(ofPartition, grace)));
     return partitions;

@@ -102,7 +102,7 @@ public final class StorageNodes {
     Set<String> reported = table.partitions().keySet();
     return Stream.concat(
             reported.stream().filter(name -> table.hasOrGets(node, name)),
-            PartitionNames.missingBeside(reported).stream())
+            PartitionNames.missingSiblings(reported).stream())
         .toList();
   }
 

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * Measures the duration of snapshot transfers by watching {@code InstallSnapshot} messages and
  * their replies. Used only by the member's actor.
  */
-public final class SnapshotsUnderWay {
+public final class SnapshotTransferTimer {
 
   private static final class Transfer {
     final long index;
@@ -34,7 +34,7 @@ public final class SnapshotsUnderWay {
   private final Map<NodeId, Transfer> sent = new HashMap<>();
   private final Map<NodeId, Transfer> received = new HashMap<>();
 
-  public SnapshotsUnderWay(LongSupplier monotonicNanos, NodeObserver observer) {
+  public SnapshotTransferTimer(LongSupplier monotonicNanos, NodeObserver observer) {
     this.monotonicNanos = monotonicNanos;
     this.observer = observer;
   }

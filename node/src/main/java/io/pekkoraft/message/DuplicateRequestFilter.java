@@ -13,7 +13,7 @@ import org.apache.pekko.annotation.InternalApi;
  * its caller learns at the deadline that the outcome is unknown.
  */
 @InternalApi
-public final class ForwardedOnce {
+public final class DuplicateRequestFilter {
   /** The size of the window: how far a request id may lag behind the highest one seen. */
   static final int WINDOW = 16 * Bundles.MOST;
 
@@ -29,14 +29,14 @@ public final class ForwardedOnce {
 
   private final Map<Sender, Seen> senders;
 
-  public ForwardedOnce() {
+  public DuplicateRequestFilter() {
     this(SENDERS);
   }
 
   /**
    * @param senders how many boot ids are remembered, of all peers together
    */
-  public ForwardedOnce(int senders) {
+  public DuplicateRequestFilter(int senders) {
     this.senders = LeastRecentlyUsed.map(senders);
   }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its
  * size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
  */
-final class Trickle {
+final class RepairRateLimit {
   private static final long COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long BYTE_NANOS = TimeUnit.MICROSECONDS.toNanos(10);
   private static final int MAX_CHARGED_BYTES = 1_000_000;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
-class NewsWatchTest {
+class TopicWatchTest {
   private static final JournalClientSettings SETTINGS =
       JournalClientSettings.of(Duration.ofSeconds(10), 1 << 20);
   private static final SerializedValue VALUE = new SerializedValue(1, "", new byte[0]);
@@ -51,7 +51,7 @@ class NewsWatchTest {
     }
 
     void add(String name, Topic topic, JournalPage<?> after) {
-      waits.put(name, caller.start(it -> it.awaitNews(topic, after.index(), after.epoch())));
+      waits.put(name, caller.start(it -> it.awaitWrite(topic, after.index(), after.epoch())));
     }
 
     /** Removes the queries that wake within 300 ms, and returns their names. */

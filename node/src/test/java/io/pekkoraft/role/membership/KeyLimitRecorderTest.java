@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a leader writes its limit on idempotency keys to the log. */
-class KeyLimitNamingTest {
+class KeyLimitRecorderTest {
   private static final long LIMIT = KeyRoom.FIRST_LIMIT_BYTES;
 
   private final RoleUnderTest leader = RoleUnderTest.leader(1);

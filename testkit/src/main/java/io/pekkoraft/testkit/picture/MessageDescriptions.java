@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Describes how each protocol message appears in the pictures of both simulators and of incidents.
  */
 @InternalApi
-public final class MessageWords {
+public final class MessageDescriptions {
   private static final int COMMANDS_SHOWN = 8;
 
   private static final FromHeader NUMBER = FlightRecord.Message::number;
@@ -94,7 +94,7 @@ public final class MessageWords {
               .field(SENT, AppendEntries::sentNanos, NUMBER)
               .field("transfer", m -> transfer(m.transferId()))
               .commands((m, commands) -> inWords(commandsOf(m.slice()), commands))
-              .field("the receiver's requests", MessageWords::placed),
+              .field("the receiver's requests", MessageDescriptions::placed),
           reply(AppendReply.class, "{success} {index}", "append")
               .field(REQUEST_SENT, AppendReply::sentNanos, NUMBER)
               .field("success", m -> has(m.success()), h -> has(h.detail() == 1))
@@ -155,7 +155,7 @@ public final class MessageWords {
               .field("index", ReadIndexReply::index, INDEX),
           request(FetchSnapshot.class, "fetch {up to}", "snapshot")
               .field("up to", m -> m.last().toString())
-              .field("from", MessageWords::sources),
+              .field("from", MessageDescriptions::sources),
           request(SnapshotWanted.class, "part? {offset}", "snapshot")
               .field("index", SnapshotWanted::index, INDEX)
               .field("snapshot", m -> position(m.snapshot()), INDEX)
@@ -183,7 +183,7 @@ public final class MessageWords {
   @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
   public record Words(int kind, @Nullable Object[] values) {}
 
-  private MessageWords() {}
+  private MessageDescriptions() {}
 
   /**
    * @param commands describes the command in a payload, or returns an empty string if there is none

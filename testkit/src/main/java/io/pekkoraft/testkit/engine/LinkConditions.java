@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * @param reorder whether messages may overtake each other
  * @param tail the probability of an additional delay of up to {@code tailNanos}
  */
-public record Weather(
+public record LinkConditions(
     double drop,
     double duplicate,
     boolean reorder,
@@ -22,17 +22,17 @@ public record Weather(
   private static final long LATEST_NANOS = 10_000 * NANOS_PER_MS;
 
   /** A healthy link. */
-  public static final Weather CALM =
-      new Weather(0, 0, false, NANOS_PER_MS / 2, 5 * NANOS_PER_MS, 0, 0);
+  public static final LinkConditions CALM =
+      new LinkConditions(0, 0, false, NANOS_PER_MS / 2, 5 * NANOS_PER_MS, 0, 0);
 
   /** Nothing arrives, as when a queue overflows. */
-  public static final Weather LOST = new Weather(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
+  public static final LinkConditions LOST = new LinkConditions(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
 
   /**
    * Returns random conditions: up to 30% loss, up to 50% duplicates, and delays of up to 400 ms
    * with outliers of up to 10 s.
    */
-  public static Weather any(SplittableRandom random) {
+  public static LinkConditions any(SplittableRandom random) {
     double drop = random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0;
     double duplicate = random.nextInt(3) == 0 ? random.nextDouble() * 0.5 : 0;
     boolean reorder = random.nextBoolean();
@@ -40,6 +40,6 @@ public record Weather(
         random.nextLong(
             2 * NANOS_PER_MS, random.nextBoolean() ? 20 * NANOS_PER_MS : 400 * NANOS_PER_MS);
     double tail = reorder && random.nextInt(3) == 0 ? random.nextDouble() * 0.05 : 0;
-    return new Weather(drop, duplicate, reorder, NANOS_PER_MS / 2, max, tail, LATEST_NANOS);
+    return new LinkConditions(drop, duplicate, reorder, NANOS_PER_MS / 2, max, tail, LATEST_NANOS);
   }
 }

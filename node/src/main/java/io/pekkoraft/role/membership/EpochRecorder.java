@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * written earlier, because older releases cannot read the entry, so it prevents a downgrade. An
  * instance lasts for one term.
  */
-public final class EpochNaming {
+public final class EpochRecorder {
 
   private final NodeContext node;
   private final Applying applying;
@@ -37,7 +37,7 @@ public final class EpochNaming {
 
   private @Nullable InternalRequest pending;
 
-  public EpochNaming(
+  public EpochRecorder(
       NodeContext node, Applying applying, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.applying = applying;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * downgrade to 0.3.0. Witnesses must support it too, because they receive short entries in full. An
  * instance lasts for one term.
  */
-public final class KeyLimitNaming {
+public final class KeyLimitRecorder {
   private static final int USED_PART = 4;
 
   private final NodeContext node;
@@ -27,7 +27,7 @@ public final class KeyLimitNaming {
   private KeyRoom room = KeyRoom.UNUSED;
   private @Nullable InternalRequest pending;
 
-  public KeyLimitNaming(NodeContext node, Replication replication, PeerLiveness liveness) {
+  public KeyLimitRecorder(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.replication = replication;
     this.liveness = liveness;

@@ -9,7 +9,7 @@ import java.util.Deque;
  * Writes recorded events to disk, and tracks which of them are durable. Only one write is in flight
  * at a time. Events that are recorded meanwhile form the next batch.
  */
-final class JournalWriter {
+final class LogWriter {
   private final NodePorts ports;
   private final Deque<EventBatchBuilder> waiting = new ArrayDeque<>();
   private long nextTicket = 1;
@@ -20,7 +20,7 @@ final class JournalWriter {
   private HardState durableHardState = HardState.INITIAL;
   private long durableIndex;
 
-  JournalWriter(NodePorts ports) {
+  LogWriter(NodePorts ports) {
     this.ports = ports;
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * new waiter is first checked against the earlier answers. If the writes in some index range are
  * unknown, all waiters that may have missed one are woken.
  */
-final class NewsWatch {
+final class TopicWatch {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
 
   private record Wait(Topic topic, long index, long epoch, CompletableFuture<Void> news) {
@@ -50,7 +50,7 @@ final class NewsWatch {
   private GroupEpoch watched;
   private boolean isReading;
 
-  NewsWatch(GroupLink link, PageReader reader) {
+  TopicWatch(GroupLink link, PageReader reader) {
     this.link = link;
     this.reader = reader;
     this.watched = link.epoch();

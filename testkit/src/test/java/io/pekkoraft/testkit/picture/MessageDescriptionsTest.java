@@ -7,16 +7,16 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class MessageWordsTest {
+class MessageDescriptionsTest {
   private static Stream<String> messagesBelow(Class<?> type) {
     return type.isSealed()
-        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(MessageWordsTest::messagesBelow)
+        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(MessageDescriptionsTest::messagesBelow)
         : Stream.of(type.getSimpleName());
   }
 
   @Test
   void every_message_has_one_description() {
-    assertThat(MessageWords.KINDS.stream().map(Recording.Kind::name))
+    assertThat(MessageDescriptions.KINDS.stream().map(Recording.Kind::name))
         .containsExactlyInAnyOrderElementsOf(messagesBelow(PeerMessage.class).distinct().toList());
   }
 }
