@@ -12,9 +12,6 @@ import java.time.Duration;
  * filters them for each group, so that each decision has one owner and components do not undo each
  * other's work. An operator may still change any group, and a leader that cannot work always steps
  * down.
- *
- * <p>The autopilot removes no member of the placement group, because a removed node could not give
- * up its replicas.
  */
 public enum GroupPolicy {
   /** A group of the application. The autopilot manages its members. */

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the right number by themselves.
  *
  * <p>Extra voters are not demoted by default, because that would shrink a group of five whose
- * setting is still 3. A witness is not promoted while a full member is a standby, because that
- * member may be a voter that is returning after a disk loss.
+ * setting is still 3.
  */
 @InternalApi
 public final class VoterCountRule {

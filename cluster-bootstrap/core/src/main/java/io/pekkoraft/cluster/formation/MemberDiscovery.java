@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A sleeping follower stops contacting a sole founder only if the leader says that the founder
  * sleeps too, and the follower is connected to it. A connection alone does not show that the
  * process has a member.
- *
- * <p>A recovered group contacts only the nodes in its own settings, so that a rehearsed restore
- * cannot stop the real group. It keeps contacting those that are not members, because an old
- * majority may return at any time.
  */
 final class MemberDiscovery {
   private final Settings settings;

@@ -31,10 +31,6 @@ import scala.Option;
 
 /**
  * Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it.
- *
- * <p>A node that is expelled for a cut is quarantined before it is downed, or the shard coordinator
- * would hear its regions stop, and wait for it in a write to all nodes. Only members with a direct
- * connection to the node do this, because it otherwise learns of its expulsion over remoting.
  */
 final class PekkoCluster implements ClusterMembership {
   /** The time allowed for the other nodes to learn of an expulsion. */

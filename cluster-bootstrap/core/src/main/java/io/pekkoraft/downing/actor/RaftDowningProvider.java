@@ -13,9 +13,6 @@ import scala.concurrent.duration.FiniteDuration;
  * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does
  * the work, and starts without this class, because it also runs beside the Split Brain Resolver
  * during a rolling switch.
- *
- * <p>Safety needs no removal margin. The 100 ms let both the shard coordinator and its replicator
- * learn of a removal, since a write between the two would wait 5 s for the removed node.
  */
 public final class RaftDowningProvider extends DowningProvider {
 

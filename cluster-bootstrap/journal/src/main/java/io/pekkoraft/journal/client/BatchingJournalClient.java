@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link JournalClient} of a group that is reached through a member or a remote client.
- *
- * <p>A deletion first asks for the highest sequence number, so that a late copy of it cannot cover
- * a newer event.
  */
 public final class BatchingJournalClient implements JournalClient {
   /** The maximum size of a snapshot part. Other writes can be sent between the parts. */

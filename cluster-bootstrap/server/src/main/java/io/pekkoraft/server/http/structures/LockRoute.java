@@ -28,9 +28,6 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /**
  * The routes of locks and semaphores.
- *
- * <p>A waiting request expires and is never withdrawn, because members of older releases have no
- * command for that.
  */
 final class LockRoute {
   private static final Outcome STILL_QUEUED =
