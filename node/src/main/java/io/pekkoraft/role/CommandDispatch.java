@@ -55,7 +55,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     if (role instanceof Recovering recovering) {
       return recovering.onRecovered(recovered);
     }
-    return hasFailed() ? role : role.alarm("the journal was recovered twice");
+    return hasFailed() ? role : role.alarm("the log was recovered twice");
   }
 
   @Override

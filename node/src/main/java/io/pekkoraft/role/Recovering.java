@@ -40,7 +40,7 @@ public final class Recovering extends Role {
     try {
       state = LogRecovery.recover(recovered.log());
     } catch (IllegalStateException | IllegalArgumentException e) {
-      return fail("the journal cannot be used: " + e.getMessage(), e);
+      return fail("the log cannot be used: " + e.getMessage(), e);
     }
     subsystems.recovered(state, recovered.log().fresh());
     subsystems.staleDisk.greetAll();
@@ -49,6 +49,6 @@ public final class Recovering extends Role {
 
   @Override
   String reason() {
-    return "this node is reading its journal";
+    return "this node is reading its log";
   }
 }

@@ -37,7 +37,7 @@ public final class SkipRule {
     RaftLog log = leader.log();
     long index = skip.index();
     if (index > leader.commitIndex()) {
-      return "entry %d is not committed; the newest that is, is %d"
+      return "entry %d is not committed; the commit index is %d"
           .formatted(index, leader.commitIndex());
     }
     if (index < log.firstIndex()) {
@@ -85,7 +85,7 @@ public final class SkipRule {
   private static String suggestLeader(NodeState leader, Predicate<NodeId> canRollBack) {
     List<NodeId> able = voters(leader, canRollBack);
     return able.isEmpty()
-        ? "nor has another member a state from before it"
+        ? "no other member has an earlier state either"
         : "hand the leadership to %s, and ask there".formatted(names(able));
   }
 

@@ -48,7 +48,7 @@ public final class TermRule {
 
   /** Returns the text of the alarm for a term at or above {@link #LIMIT}. */
   public static String absurd(PeerMessage message, NodeId sender) {
-    return "term " + message.term() + " of " + sender + " is beyond any that can be honest";
+    return "term " + message.term() + " of " + sender + " is too large to be valid";
   }
 
   /**

@@ -105,7 +105,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
       }
       if (other != null && other.witness() != one.witness()) {
         throw new IllegalArgumentException(
-            "member '" + one.id() + "' cannot be a witness and none at once");
+            "member '" + one.id() + "' cannot be both a witness and a full member");
       }
     }
   }

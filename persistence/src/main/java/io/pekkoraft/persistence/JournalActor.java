@@ -259,7 +259,7 @@ class JournalActor extends AbstractPersistentActor {
           Reason.NEEDS_READMISSION,
           "journal '"
               + persistenceId()
-              + "' is empty, but this start may not found it. If this member was in the group"
+              + "' is empty, but this member is not new. If this member was in the group"
               + " before, its log and the votes it cast are lost, and it must not vote as if it"
               + " never had: check the configured data directory, or put the lost one back; without"
               + " it this member can only come back as a new one");
@@ -482,7 +482,7 @@ class JournalActor extends AbstractPersistentActor {
     // The member reports a refusal, whose message already tells the operator what to do.
     LOG.atLevel(reported instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
         .setCause(reported)
-        .log("{}: the journal failed", persistenceId());
+        .log("{}: the log failed", persistenceId());
     getContext().stop(getSelf());
     listener.failed(reported);
   }

@@ -12,7 +12,7 @@ import io.pekkoraft.persistence.wal.store.EventsLostException;
 public final class Readmission {
   /** Advice for the operator. */
   public static final String ADVICE =
-      "It must not vote or acknowledge as if it had it, or what clients were told is done could be"
+      "It must not vote or acknowledge entries, because confirmed writes could be"
           + " lost. Put back its newest data directory, if that still exists anywhere, never an"
           + " older copy. Without it this member can only come back as a new one";
 

@@ -117,7 +117,7 @@ public record BackupHeader(
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     text.write(in.readNBytes(HEAD.length()));
     if (!text.toString(UTF_8).equals(HEAD)) {
-      throw new SnapshotDamagedException(name + " is no backup of a group");
+      throw new SnapshotDamagedException(name + " is not a backup file");
     }
     boolean isLast;
     do {

@@ -97,7 +97,7 @@ class BackupFileTest {
         .hasMessageEndingWith("kv.backup is cut off: it has 10 of 19 bytes");
     Path foreign = file(new byte[10_000]);
     assertThatThrownBy(() -> BackupFile.verify(foreign))
-        .hasMessageEndingWith("is no backup of a group");
+        .hasMessageEndingWith("is not a backup file");
     assertThatThrownBy(() -> BackupFile.verify(directory.resolve("none")))
         .hasMessageStartingWith("there is no file");
   }

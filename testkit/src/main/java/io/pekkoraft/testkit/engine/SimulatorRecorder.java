@@ -136,13 +136,13 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
       return "timer " + timeout;
     }
     if (command instanceof NodeCommand.Recovered recovered) {
-      return "has read its journal: " + recovered.log().batches().size() + " batches";
+      return "has read its log: " + recovered.log().batches().size() + " batches";
     }
     if (command instanceof NodeCommand.Persisted persisted) {
-      return "its journal says: batch " + persisted.ticket() + " is durable";
+      return "its log reports that batch " + persisted.ticket() + " is durable";
     }
     if (command instanceof NodeCommand.StorageFailed failed) {
-      return "its journal has failed: " + failed.cause().getMessage();
+      return "its log has failed: " + failed.cause().getMessage();
     }
     if (command instanceof NodeCommand.Proposals) {
       return "draws what clients propose";

@@ -203,7 +203,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
           throw DataDirectory.refuse(
               directory,
               has(IDENTITY)
-                  + ", and no log in it says whose it is. Put the file back, or empty the"
+                  + ", and no log in it identifies its owner. Put the file back, or empty the"
                   + " directory: this node then comes back as a new member");
         }
       } else if (!owners.contains(new LogOwner(claim.cluster(), claim.node().value()))) {

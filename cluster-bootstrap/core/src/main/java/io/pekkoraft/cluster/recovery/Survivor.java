@@ -195,7 +195,7 @@ public final class Survivor implements AutoCloseable {
     } catch (NoSuchFileException | IllegalArgumentException unreadable) {
       if (logs.isEmpty()) {
         throw OperatorException.configuration(
-            "%s is no data directory of a process: its file %s %s"
+            "%s is not a node's data directory: its file %s %s"
                 .formatted(
                     path,
                     DataDirectory.IDENTITY,

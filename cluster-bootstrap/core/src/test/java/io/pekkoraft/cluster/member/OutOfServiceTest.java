@@ -86,7 +86,7 @@ class OutOfServiceTest {
       assertThat(outOfService()).containsExactly("c");
       cluster.elapse(Duration.ofMillis(10));
     }
-    assertThat(reasonOf("c")).contains("is reading its journal");
+    assertThat(reasonOf("c")).contains("is reading its log");
     assertThat(outOfService()).containsExactly("c");
 
     write();

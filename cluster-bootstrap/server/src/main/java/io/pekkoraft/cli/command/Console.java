@@ -105,7 +105,7 @@ public final class Console {
 
   /** Asks whether to go on, and returns whether the answer is yes. */
   public boolean isConfirmed() throws IOException {
-    say("Say yes to go on (--yes says it beforehand):");
+    say("Type yes to continue (or pass --yes):");
     return "yes".equals(new BufferedReader(new InputStreamReader(in, UTF_8)).readLine());
   }
 

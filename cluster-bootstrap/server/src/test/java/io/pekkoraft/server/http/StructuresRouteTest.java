@@ -68,7 +68,7 @@ class StructuresRouteTest {
     curl("curl -X POST '/locks/l?owner=a&ttl=999999999m'  # at most 36500 days");
     curl("curl '/watch/m?after=-1'  # 400");
     curl("curl '/watch/m?after=1000000'  # 410");
-    curl("curl /watch/  # at /watch/MAP, MAP has a letter at least");
+    curl("curl /watch/  # at /watch/MAP, MAP must not be empty");
     curl("curl /counters/n  # 409 {\"detail\":\"what 'counters/n' has is no number\"");
     curl("curl '/counters/n?add=1'  # GET has no parameter 'add' here\"");
     curl("curl -X PUT --data-binary 1 /map/m/  # at /map/MAP/KEY, MAP and KEY have");

@@ -326,7 +326,7 @@ class DataDirectoryTest {
     Path path = temporary.resolve("data");
     open(path, "a", 1).close();
     Files.writeString(path.resolve("IDENTITY"), "?", StandardOpenOption.APPEND);
-    refused(() -> comeBack(path, "demo", "b"), "no log in it says whose it is");
+    refused(() -> comeBack(path, "demo", "b"), "no log in it identifies its owner");
     comeBack(path, "demo", "a").close();
   }
 

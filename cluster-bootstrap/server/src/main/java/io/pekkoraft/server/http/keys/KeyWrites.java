@@ -78,7 +78,7 @@ public final class KeyWrites {
       return now(Problem.malformed(String.valueOf(malformed.getMessage())));
     }
     if (map != null && map.isEmpty()) {
-      return now(Problem.malformed("at /map/MAP, MAP has a letter at least"));
+      return now(Problem.malformed("at /map/MAP, MAP must not be empty"));
     }
     RaftGroup group = node.group();
     if (group == null) {

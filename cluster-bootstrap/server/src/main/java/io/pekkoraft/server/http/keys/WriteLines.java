@@ -126,7 +126,7 @@ public final class WriteLines {
     }
     // curl -d @FILE strips the line breaks, which causes this error.
     return isWholeBody && wrong instanceof RequestJson.TrailingValueException
-        ? ". Several lines have lost their ends: curl keeps them with --data-binary, not with -d"
+        ? ". The line breaks are missing: curl keeps them with --data-binary, not with -d"
         : "";
   }
 }

@@ -71,7 +71,7 @@ public final class StructuresRoute {
       String key = path.substring(MAP.length());
       int slash = key.indexOf('/');
       if (key.isEmpty() || slash == 0 || slash == key.length() - 1) {
-        throw new IllegalArgumentException("at /map/MAP/KEY, MAP and KEY have a letter at least");
+        throw new IllegalArgumentException("at /map/MAP/KEY, MAP and KEY must not be empty");
       }
       return slash < 0 ? maps.map(asked, key + "/") : maps.key(asked, key);
     } catch (RequestJson.TooLongException tooLong) {

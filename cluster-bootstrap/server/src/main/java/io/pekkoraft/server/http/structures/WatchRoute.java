@@ -39,7 +39,7 @@ final class WatchRoute {
 
   CompletionStage<HttpResponse> watch(StructureRequest asked, String map) {
     if (map.isEmpty() || map.indexOf('/') >= 0) {
-      throw new IllegalArgumentException("at /watch/MAP, MAP has a letter at least, and no slash");
+      throw new IllegalArgumentException("at /watch/MAP, MAP must not be empty or contain a slash");
     }
     if (asked.has("after") && asked.has("cursor")) {
       throw new IllegalArgumentException("a watch takes either ?after= or ?cursor=, not both");
