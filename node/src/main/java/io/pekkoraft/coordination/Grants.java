@@ -115,11 +115,6 @@ public final class Grants {
     leadership = null;
   }
 
-  /** Returns the current term, or 0 if this member does not lead. */
-  public long term() {
-    return leadership == null ? 0 : term;
-  }
-
   // --- pings
 
   /**

@@ -497,10 +497,4 @@ public final class Holding {
   public boolean follows(Pong pong) {
     return pong.equals(newest);
   }
-
-  /** The term of the newest pong; 0 before the first. */
-  public long term() {
-    Pong known = newest;
-    return known == null ? 0 : known.term();
-  }
 }

@@ -123,10 +123,6 @@ public final class Subsystems {
     return stalls;
   }
 
-  public boolean isAsleep() {
-    return sleeping.isAsleep();
-  }
-
   /**
    * Returns whether a check may still raise or clear a problem with the state. The member must stay
    * awake for that check.

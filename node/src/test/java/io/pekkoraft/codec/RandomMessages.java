@@ -154,10 +154,6 @@ final class RandomMessages {
         () -> new Outcome.TimedOut(Duration.ofSeconds(3, 7)));
   }
 
-  Envelope next() {
-    return envelope(random.nextInt(makers.size()));
-  }
-
   int types() {
     return makers.size();
   }

@@ -82,10 +82,6 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     return transport;
   }
 
-  boolean isOver() {
-    return over;
-  }
-
   /** Sends an urgent message, and returns whether a direct connection took it. */
   boolean say(String to, String text) {
     return say(to, text, Traffic.URGENT);

@@ -4,8 +4,6 @@ package io.pekkoraft.layout;
 public final class UnsupportedVersionException extends MalformedBytesException {
   private static final long serialVersionUID = 1L;
 
-  private final int found;
-
   /**
    * @param what a description of the content
    * @param oldest oldest version that can be read
@@ -19,10 +17,5 @@ public final class UnsupportedVersionException extends MalformedBytesException {
             + ", but this version of pekko-raft reads "
             + (oldest == newest ? "only " + newest : oldest + " to " + newest)
             + (found > newest ? ": upgrade this node" : ": it was written by a version too old"));
-    this.found = found;
-  }
-
-  public int found() {
-    return found;
   }
 }

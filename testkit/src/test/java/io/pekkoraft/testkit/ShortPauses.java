@@ -19,7 +19,6 @@ final class ShortPauses {
   private final long shortestMillis;
   private final long longestMillis;
   private final long gapMillis;
-  private boolean over;
 
   /**
    * @param gapMillis the longest time between two pauses of a member
@@ -41,18 +40,11 @@ final class ShortPauses {
     simulation.nodes().forEach(this::later);
   }
 
-  void end() {
-    over = true;
-  }
-
   private void later(SimulatedMember node) {
     simulation.schedule(random.nextLong(1, gapMillis) * NANOS_PER_MS, () -> pause(node));
   }
 
   private void pause(SimulatedMember node) {
-    if (over) {
-      return;
-    }
     node.pause();
     long nanos = random.nextLong(shortestMillis, longestMillis) * NANOS_PER_MS;
     simulation.schedule(

@@ -33,7 +33,6 @@ final class Shrinker {
   private final Consumer<Simulator> tamper;
   private final long endNanos;
   private Failure best;
-  private int runs;
 
   /**
    * @param tamper modifies the simulator before each run
@@ -78,10 +77,6 @@ final class Shrinker {
         simulation.nowNanos());
   }
 
-  int runs() {
-    return runs;
-  }
-
   Failure shrink() {
     endAtViolation();
     accept(best.plan().withoutPartial());
@@ -108,7 +103,6 @@ final class Shrinker {
     if (plan.equals(best.plan()) || !hasTime()) {
       return false;
     }
-    runs++;
     long most = best.events();
     Failure failure = failure(plan, tamper.andThen(simulation -> simulation.limitEvents(most)));
     boolean smaller =
@@ -129,7 +123,6 @@ final class Shrinker {
     List<Step> steps = plan.steps().stream().filter(step -> step.atMicros() < endMicros).toList();
     if (steps.size() < plan.steps().size()) {
       Failure same = failure(plan.with(steps), tamper);
-      runs++;
       if (same != null && same.invariant().equals(best.invariant())) {
         best = same;
       }

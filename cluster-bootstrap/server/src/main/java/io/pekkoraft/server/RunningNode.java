@@ -61,7 +61,6 @@ final class RunningNode implements ServedNode {
   private final PrometheusMeterRegistry metrics;
   private final StatusPage page;
   private final NodeLimits limits;
-  private volatile int httpPort;
 
   private RunningNode(
       ServerConfiguration configuration,
@@ -179,6 +178,7 @@ final class RunningNode implements ServedNode {
             configuration.maxValueBytes(),
             http.requestTimeout(),
             http.changeMembers());
+    int httpPort;
     boolean isLoopback;
     try {
       ServerBinding binding =
@@ -233,11 +233,6 @@ final class RunningNode implements ServedNode {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /** Returns the bound HTTP port, which is useful if port 0 was configured. */
-  public int httpPort() {
-    return httpPort;
   }
 
   @Override

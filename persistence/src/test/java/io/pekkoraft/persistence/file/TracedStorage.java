@@ -128,11 +128,6 @@ public final class TracedStorage implements Storage {
     return steps.size();
   }
 
-  /** Returns the number of calls so far, including read-only calls. */
-  public synchronized int calls() {
-    return calls;
-  }
-
   /** Returns the files including unflushed data, as a killed process would leave them. */
   public synchronized Map<String, byte[]> content() {
     Map<String, byte[]> copy = new LinkedHashMap<>();

@@ -35,10 +35,6 @@ final class ScenarioNames {
     return IntStream.range(0, (int) size).mapToObj(i -> String.valueOf((char) ('a' + i))).toList();
   }
 
-  @Nullable Kind kindOf(String name) {
-    return kinds.get(name);
-  }
-
   boolean is(String name, Kind kind) {
     return kinds.get(name) == kind;
   }

@@ -188,19 +188,6 @@ public final class RealCluster implements AutoCloseable {
     return present;
   }
 
-  /**
-   * Returns the counters of a member's write-ahead log.
-   *
-   * @throws IllegalStateException if the member is stopped, or does not use the write-ahead log
-   */
-  public WalCounters journal(NodeId id) {
-    ActorSystem<Void> system = place(id).system;
-    if (system == null) {
-      throw new IllegalStateException("member " + id + " is stopped");
-    }
-    return WalStores.get(Adapter.toClassic(system)).counters(wal(place(id)));
-  }
-
   public RaftStatus status(NodeId id) {
     return member(id).status().toCompletableFuture().join();
   }

@@ -52,8 +52,4 @@ final class WriteBacklog {
       waiting.remove().run();
     }
   }
-
-  synchronized boolean isEmpty() {
-    return waiting.isEmpty();
-  }
 }

@@ -111,10 +111,6 @@ final class RecycledLog {
         .getMostSignificantBits();
   }
 
-  static SectorStamps stamps(Map<String, byte[]> files, String name) throws IOException {
-    return SectorStamps.of(MemoryStorage.of(files).open(name), SegmentFormat.number(name));
-  }
-
   /** Returns the offset at which the batches of an intact segment end. */
   static int end(Map<String, byte[]> files, String name) throws IOException {
     StorageFile file = MemoryStorage.of(files).open(name);

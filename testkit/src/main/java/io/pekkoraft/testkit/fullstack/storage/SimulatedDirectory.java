@@ -105,13 +105,6 @@ public final class SimulatedDirectory {
     return disk.image(new BitSet());
   }
 
-  /** Returns the files including their unflushed changes. */
-  public Map<String, byte[]> present() {
-    Map<String, byte[]> present = new LinkedHashMap<>();
-    files.forEach((name, content) -> present.put(name, content.bytes.clone()));
-    return present;
-  }
-
   /** Returns whether a file exists, or could reappear after a power loss. */
   public boolean holdsAnything() {
     return !files.isEmpty() || !durable().isEmpty();
