@@ -54,8 +54,7 @@ final class OfferedSettings {
   }
 
   private static void printVariables() throws ReflectiveOperationException {
-    System.out.println(
-        "\n# Variables of the server, with an example and the key that gets it.");
+    System.out.println("\n# Variables of the server, with an example and the key that gets it.");
     System.out.println("variables {");
     new TreeMap<>((Map<?, ?>) environment("KEYS"))
         .forEach(

@@ -1,11 +1,11 @@
 package io.pekkoraft.client;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.ReadRequest;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A request that a remote client has sent to a member, until the whole answer has arrived. */

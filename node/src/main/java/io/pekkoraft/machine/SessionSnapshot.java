@@ -56,7 +56,8 @@ public final class SessionSnapshot {
   }
 
   private static boolean isOwn(byte[] first, int length) {
-    return length == Long.BYTES && ByteBuffer.wrap(first).getLong() == SnapshotFiles.PROTOCOL_STATE_MAGIC;
+    return length == Long.BYTES
+        && ByteBuffer.wrap(first).getLong() == SnapshotFiles.PROTOCOL_STATE_MAGIC;
   }
 
   /** Buffers the first eight bytes, to check whether they equal the marker of a protocol state. */

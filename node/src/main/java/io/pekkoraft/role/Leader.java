@@ -416,6 +416,7 @@ public final class Leader extends Role {
 
   /** A term has one leader at most (Raft 5.2). */
   private Role secondLeader(NodeId other) {
-    return alarm(other + " leads term " + state().term() + " too, but a term can have only one leader");
+    return alarm(
+        other + " leads term " + state().term() + " too, but a term can have only one leader");
   }
 }

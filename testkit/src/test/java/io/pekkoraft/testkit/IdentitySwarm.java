@@ -1,9 +1,9 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.LinkConditions;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.engine.LinkConditions;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmWorld;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;

@@ -303,7 +303,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
             phase == Phase.ABORTED || singleton.stopMessage().isEmpty()
                 ? "because it is paused or still at work"
                 : "though its stop message was sent. It has to stop itself, and gets no more"
-                      + " messages through a proxy");
+                    + " messages through a proxy");
     return this;
   }
 

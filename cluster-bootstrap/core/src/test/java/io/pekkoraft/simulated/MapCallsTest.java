@@ -5,12 +5,12 @@ import static io.pekkoraft.simulated.SharedProcesses.TIMEOUT;
 import static io.pekkoraft.simulated.SharedProcesses.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftReference;
@@ -238,7 +238,8 @@ final class MapCallsTest {
       all.done(process, any -> counter.add(0));
       assertThat(all.await(set).answer()).isTrue();
 
-      assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 6))).answer()).isFalse();
+      assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 6))).answer())
+          .isFalse();
       all.done(process, any -> counter.add(-5));
       assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 7))).answer()).isTrue();
     }

@@ -55,7 +55,8 @@ public final class LogBudget {
     this.retention = retention;
     this.stateSize = stateSize;
     // The hard limit must not overflow.
-    this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_BUDGET_FACTOR);
+    this.configuredBytes =
+        Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_BUDGET_FACTOR);
     this.unloading = new UnloadRule(configuredBytes);
   }
 
@@ -99,7 +100,8 @@ public final class LogBudget {
    */
   boolean isExceeded() {
     return !hasRoom()
-        || log().retainedBytes() + log().unloadedBytes() - limitBytes() > MAX_BUDGET_FACTOR * diskBytes();
+        || log().retainedBytes() + log().unloadedBytes() - limitBytes()
+            > MAX_BUDGET_FACTOR * diskBytes();
   }
 
   /** Returns whether the log's heap usage is at most half of the hard limit. */
@@ -151,14 +153,15 @@ public final class LogBudget {
 
   /** While snapshots fail, the log may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean exceedsKeptLog(long extraBytes) {
-    long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes();
+    long beyondRooms =
+        log().retainedBytes() + log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes();
     return isUnwritable()
         && beyondRooms - limitBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
   }
 
   /**
-   * Returns whether the log is full because snapshots fail, and accepts only a {@link RepairRateLimit} of
-   * commands.
+   * Returns whether the log is full because snapshots fail, and accepts only a {@link
+   * RepairRateLimit} of commands.
    */
   public boolean awaitsRepair() {
     return isUnwritable() && (!hasRoom() || exceedsKeptLog(0));
@@ -246,7 +249,8 @@ public final class LogBudget {
    * machine cannot write snapshots, unloading continues beyond that limit.
    */
   void unload(long appliedIndex) {
-    if (log().unloadedBytes() < MAX_BUDGET_FACTOR * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
+    if (log().unloadedBytes() < MAX_BUDGET_FACTOR * diskBytes()
+        || (isUnwritable() && !isHalfEmpty())) {
       node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
     }
   }

@@ -3,7 +3,6 @@ package io.pekkoraft.role.replication;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
-import static io.pekkoraft.role.RoleUnderTest.MILLI;
 import static io.pekkoraft.role.RoleUnderTest.STICKY_NANOS;
 import static io.pekkoraft.role.RoleUnderTest.slice;
 import static io.pekkoraft.role.RoleUnderTest.terms;

@@ -88,7 +88,7 @@ final class SnapshotFileCommands {
         switch (file.kind()) {
           case UNFINISHED ->
               "is a left-over of an unfinished snapshot, which the next start deletes"
- + " unless its transfer can be resumed";
+                  + " unless its transfer can be resumed";
           case LISTED -> "";
           case PUT_ASIDE -> "was found damaged by an earlier start and put aside; nothing uses it";
           case FOREIGN -> "is not a pekko-raft file; it is left alone";

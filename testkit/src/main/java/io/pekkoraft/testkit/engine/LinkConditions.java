@@ -26,7 +26,8 @@ public record LinkConditions(
       new LinkConditions(0, 0, false, NANOS_PER_MS / 2, 5 * NANOS_PER_MS, 0, 0);
 
   /** Nothing arrives, as when a queue overflows. */
-  public static final LinkConditions LOST = new LinkConditions(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
+  public static final LinkConditions LOST =
+      new LinkConditions(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
 
   /**
    * Returns random conditions: up to 30% loss, up to 50% duplicates, and delays of up to 400 ms

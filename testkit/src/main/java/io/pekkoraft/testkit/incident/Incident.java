@@ -88,7 +88,10 @@ public final class Incident {
             .orElse(0);
     recording =
         new Recording(
-            members.stream().map(NodeId::value).toList(), FIELDS, MessageDescriptions.KINDS, MOST_STEPS);
+            members.stream().map(NodeId::value).toList(),
+            FIELDS,
+            MessageDescriptions.KINDS,
+            MOST_STEPS);
     if (firstNanos != 0) {
       recording.beganAt(Instant.EPOCH.plusNanos(firstNanos));
     }

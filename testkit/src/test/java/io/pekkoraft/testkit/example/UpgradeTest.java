@@ -3,14 +3,14 @@ package io.pekkoraft.testkit.example;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.RaftTestKit;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

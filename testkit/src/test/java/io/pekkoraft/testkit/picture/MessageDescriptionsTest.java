@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class MessageDescriptionsTest {
   private static Stream<String> messagesBelow(Class<?> type) {
     return type.isSealed()
-        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(MessageDescriptionsTest::messagesBelow)
+        ? Arrays.stream(type.getPermittedSubclasses())
+            .flatMap(MessageDescriptionsTest::messagesBelow)
         : Stream.of(type.getSimpleName());
   }
 

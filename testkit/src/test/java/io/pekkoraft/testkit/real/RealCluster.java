@@ -12,8 +12,6 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.persistence.wal.WalStores;
-import io.pekkoraft.persistence.wal.store.WalCounters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -28,7 +28,8 @@ final class MemberSession implements RaftSession {
 
   MemberSession(MemberRequests member, Duration timeToLive, EpochBinding ofView) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
-      throw new IllegalArgumentException("a session's time to live must be positive, not " + timeToLive);
+      throw new IllegalArgumentException(
+          "a session's time to live must be positive, not " + timeToLive);
     }
     this.member = member;
     this.timeToLive = timeToLive;

@@ -29,9 +29,7 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import scala.Option;
 
-/**
- * Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it.
- */
+/** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
 final class PekkoCluster implements ClusterMembership {
   /** The time allowed for the other nodes to learn of an expulsion. */
   private static final Duration SELF_DOWN_DELAY = Duration.ofMillis(500);

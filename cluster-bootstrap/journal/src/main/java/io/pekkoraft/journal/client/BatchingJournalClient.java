@@ -33,9 +33,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@link JournalClient} of a group that is reached through a member or a remote client.
- */
+/** The {@link JournalClient} of a group that is reached through a member or a remote client. */
 public final class BatchingJournalClient implements JournalClient {
   /** The maximum size of a snapshot part. Other writes can be sent between the parts. */
   private static final int PART_BYTES = 256 << 10;

@@ -400,7 +400,8 @@ class BatchingJournalClientTest {
       JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
       int readsBefore = caller.traffic.reads;
       CompletableFuture<Void> news =
-          caller.start(c -> all(100, n -> c.awaitWrite(Topic.newIds(), page.index(), page.epoch())));
+          caller.start(
+              c -> all(100, n -> c.awaitWrite(Topic.newIds(), page.index(), page.epoch())));
       cluster.elapse(TIMEOUT.plusMillis(20));
       assertThat(news).isNotDone();
       assertThat(caller.traffic.reads - readsBefore).isLessThanOrEqualTo(3);

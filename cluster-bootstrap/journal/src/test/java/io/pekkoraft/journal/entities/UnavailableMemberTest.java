@@ -160,7 +160,9 @@ class UnavailableMemberTest {
       JournalPage<StampedEvent> known = page;
       within(
           SOON,
-          ask(client -> client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
+          ask(
+              client ->
+                  client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
       page = within(AT_ONCE, lastPage());
       assertThat(page.last()).isEqualTo(i + 2);
     }

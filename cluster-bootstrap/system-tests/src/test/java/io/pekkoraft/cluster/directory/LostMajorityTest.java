@@ -232,7 +232,8 @@ public class LostMajorityTest {
         .hasMessageContainingAll("no majority is lost", "older copy");
     assertThatThrownBy(() -> inspectSurvivors(a, a.resolve(".")))
         .hasMessageContaining("is named twice");
-    assertThatThrownBy(() -> inspectSurvivors(directory)).hasMessageContaining("not a node's data directory");
+    assertThatThrownBy(() -> inspectSurvivors(directory))
+        .hasMessageContaining("not a node's data directory");
 
     // A damaged member must rejoin as a new one, so it does not count towards a majority.
     for (String file :

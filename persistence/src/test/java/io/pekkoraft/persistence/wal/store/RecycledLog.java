@@ -5,7 +5,6 @@ import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.EventRecord;
 import io.pekkoraft.persistence.wal.format.ReadBuffer;
-import io.pekkoraft.persistence.wal.format.SectorStamps;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.recovery.SegmentScanner;
 import io.pekkoraft.persistence.wal.recovery.SegmentVerifier;

@@ -26,9 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/**
- * The routes of locks and semaphores.
- */
+/** The routes of locks and semaphores. */
 final class LockRoute {
   private static final Outcome STILL_QUEUED =
       new Outcome.Indeterminate(
