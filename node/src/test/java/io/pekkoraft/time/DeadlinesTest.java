@@ -22,10 +22,9 @@ class DeadlinesTest {
     try {
       ManualTime time = ManualTime.get(kit.system());
       CompletableFuture<String> future = after(kit, Duration.ofDays(365));
-      for (int day = 0; day < 365; day++) {
-        assertThat(future).as("day %d", day).isNotDone();
-        time.timePasses(Duration.ofDays(1));
-      }
+      time.timePasses(Duration.ofDays(364));
+      assertThat(future).isNotDone();
+      time.timePasses(Duration.ofDays(1));
       assertThat(future).isCompletedWithValue("expired");
     } finally {
       kit.shutdownTestKit();
