@@ -71,8 +71,8 @@ class StructuresRouteTest {
     curl("curl /watch/  # at /watch/MAP, MAP must not be empty");
     curl("curl /counters/n  # 409 {\"detail\":\"what 'counters/n' has is no number\"");
     curl("curl '/counters/n?add=1'  # GET has no parameter 'add' here\"");
-    curl("curl -X PUT --data-binary 1 /map/m/  # at /map/MAP/KEY, MAP and KEY have");
-    curl("curl -X PUT --data-binary 1 /map//a  # at /map/MAP/KEY, MAP and KEY have");
+    curl("curl -X PUT --data-binary 1 /map/m/  # at /map/MAP/KEY, MAP and KEY must not be");
+    curl("curl -X PUT --data-binary 1 /map//a  # at /map/MAP/KEY, MAP and KEY must not be");
   }
 
   @Test
