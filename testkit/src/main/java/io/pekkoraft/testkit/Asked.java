@@ -9,8 +9,7 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The test may
- * answer it by passing the command that each record names to {@link NodeUnderTest#deliver}.
+ * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The comment of each record below names the command that answers it. Pass that command to {@link NodeUnderTest#deliver}.
  */
 @StableApi
 @DoNotInherit
@@ -28,7 +27,7 @@ public sealed interface Asked {
   /** Asks the state machine to restore a snapshot. Answer with {@code Applied}. */
   record Restore(SnapshotDescriptor snapshot) implements Asked {}
 
-  /** Allows the log that the snapshot covers to be deleted. It needs no answer. */
+  /** Allows the storage to delete the entries that the snapshot covers. No answer is needed. */
   record Compact(SnapshotDescriptor snapshot) implements Asked {}
 
   /** Asks for log entries from the disk. Answer with {@code LogRead}. */

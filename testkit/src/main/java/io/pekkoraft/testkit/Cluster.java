@@ -104,7 +104,7 @@ public final class Cluster extends MessagesInHand {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** The time that new members have to catch up. */
+  /** The time limit for new members to catch up. */
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final Simulator simulation;
@@ -259,7 +259,8 @@ public final class Cluster extends MessagesInHand {
           }
           return false;
         });
-    // A test may crash a member next, which would keep a new group at its first version.
+    // Wait until a new group has raised its state machine version. That needs all members, so
+    // the group would stay at its first version if the test crashed a member now.
     SimulatedMember elected = member(leader[0]);
     simulation.await(
         () -> !elected.awaitsVersion(), Duration.ofNanos(elected.electionTimeoutNanos()));
@@ -292,8 +293,7 @@ public final class Cluster extends MessagesInHand {
   /**
    * Proposes a command through a member, and returns at once.
    *
-   * @param timeout the virtual time after which the operation has an outcome at the latest, if only
-   *     {@code Indeterminate}
+   * @param timeout the longest virtual time until the operation has an outcome, which may be {@code Indeterminate}
    * @return the operation, which gets its outcome while virtual time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
@@ -466,7 +466,7 @@ public final class Cluster extends MessagesInHand {
     return node.id().value();
   }
 
-  /** Starts a new process like {@link #join}, which is to become a witness. */
+  /** Like {@link #join}, but starts the new process as a witness. */
   public String joinAsWitness() {
     SimulatedMember node = simulation.join(true);
     node.start();
@@ -474,8 +474,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Requests a membership change through a member, and returns at once. The request expects the
-   * members that {@link #configuration} returns now.
+   * Requests a membership change through a member, and returns at once. The change is conditional: the group must still have the members that {@link #configuration} returns now.
    *
    * @param voters the members that should vote after the change
    * @return the operation, which gets its outcome while virtual time passes
@@ -757,9 +756,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Ends all faults like {@link #calm}, and then checks that the group recovers. Each within its
-   * time limit, a leader must be elected, a command must be committed, and all members must
-   * converge.
+   * Ends all faults like {@link #calm}, and then checks that the group recovers. A leader must be elected, a command must be committed, and all members must converge. Each of these steps has a time limit.
    *
    * @throws InvariantViolation if one of these does not happen; the message says which
    */

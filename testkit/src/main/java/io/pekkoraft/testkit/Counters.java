@@ -17,87 +17,169 @@ public final class Counters {
 
   /** The kinds of faults and protocol events that are counted. */
   public enum Kind {
+    /** A process crashed. */
     CRASH,
+    /** A random fault, or the end of all faults, restarted a process. */
     RESTART,
+    /** A write that was in progress during a crash reached the disk. */
     WRITE_KEPT_AT_CRASH,
+    /** A write that was in progress during a crash was lost. */
     WRITE_LOST_AT_CRASH,
+    /** A log write failed because of an injected fault. */
     STORAGE_FAILURE,
+    /** A process was paused. */
     PAUSE,
+    /** The network dropped a message. */
     DROPPED,
+    /** The network duplicated a message. */
     DUPLICATED,
+    /** A message overtook an earlier one. */
     REORDERED,
+    /** A message was delayed by 5 s or more. */
     DELAYED_5_S,
+    /** A member began a pre-vote round. */
     PRE_VOTE_ROUND,
+    /** A member refused a vote or pre-vote soon after it started or heard from a leader. */
     HELD_OFF,
+    /** A member became a candidate. */
     ELECTION,
+    /** A candidate gave up without being elected. */
     ELECTION_LOST,
+    /** A leader stepped down within its own term. */
     ABDICATION,
+    /** A leadership transfer was requested. */
     TRANSFER,
+    /** A leadership transfer succeeded. */
     TRANSFERRED,
+    /** A leadership transfer was refused. */
     TRANSFER_REFUSED,
+    /** A leadership transfer was aborted. */
     TRANSFER_ABORTED,
+    /** A member became the leader through a transfer. */
     ELECTED_BY_TRANSFER,
+    /** A follower rejected an append. */
     CONFLICT,
+    /** A member truncated its log. */
     TRUNCATION,
+    /** A member took a snapshot. */
     SNAPSHOT_TAKEN,
+    /** A member wrote a snapshot in the background. */
     SNAPSHOT_BESIDE,
+    /** A member had to read entries newer than its snapshot from disk. */
     UNLOADED_READ,
+    /** An entry was not applied, because the state machine's database already included it. */
     STATE_HELD,
+    /** A state machine's database lost its newest commits. */
     STATE_OLDER,
+    /** A member installed a snapshot from another member. */
     SNAPSHOT_INSTALLED,
+    /** A snapshot replaced a log that extended beyond the snapshot's index. */
     SNAPSHOT_OVER_TAIL,
+    /** A member fetched a snapshot from a member other than the leader. */
     FETCH_FROM_FOLLOWER,
+    /** A member received a large snapshot in many parts. */
     MANY_PARTS_RECEIVED,
+    /** A member reported that its state machine had fallen behind. */
     HINDERED_BY_APPLYING,
+    /** A member dropped a message that named the wrong boot id. */
     OTHER_LIFE,
+    /** A client was told that its command was committed. */
     ACKNOWLEDGED,
+    /** A client was told that its command had no effect. */
     REFUSED,
+    /** A client was told that the outcome of its command was unknown. */
     INDETERMINATE,
+    /** The network sent a third copy of a message. */
     TRIPLED,
+    /** A member learned that a peer had closed its connection. */
     CONNECTION_CLOSED,
+    /** A client retried a command through another member. */
     RETRIED,
+    /** A command was refused because it was too large. */
     TOO_LARGE,
+    /** A command was refused because the member was overloaded. */
     OVERLOADED,
+    /** A state machine threw an injected exception. */
     POISONED,
+    /** A member skipped a command at an operator's request. */
     SKIPPED,
+    /** A command in a client session was committed. */
     SESSION_ANSWERED,
+    /** A command in a client session was retried. */
     SESSION_RETRIED,
+    /** A command was rejected because its session had ended. */
     SESSION_OVER,
+    /** A timer of a state machine fired. */
     TIMER_DUE,
+    /** A state machine began to carry out a side effect. */
     EFFECT_BEGUN,
+    /** A leader appended a configuration entry. */
     MEMBERS_STEP,
+    /** A requested membership change succeeded. */
     MEMBERS_CHANGED,
+    /** A requested membership change was refused. */
     MEMBERS_REFUSED,
+    /** The group was asked to readmit a member that had lost its data. */
     READMISSION,
+    /** A member lost its disk while another voter was still without its data. */
     SEVERAL_LOST,
+    /** A member was started from an older copy of its disk. */
     OLDER_COPY,
+    /** A second process ran with the id of a member. */
     SECOND_PROCESS,
+    /** A leader changed the membership automatically. */
     AUTOPILOT_CHANGE,
+    /** A leader began to transfer its leadership to a preferred member. */
     PREFERRED,
+    /** A state machine was rolled back to a snapshot. */
     STATE_MADE_ANEW,
+    /** A stopped state machine resumed from a snapshot that covers the failed command. */
     STATE_TAKEN,
+    /** A write failed because the disk was full. */
     DISK_FULL_HIT,
+    /** A snapshot could not be written. */
     SNAPSHOT_NOT_TAKEN,
+    /** A part of a snapshot could not be read. */
     PART_UNREADABLE,
+    /** A part of a snapshot was read with a flipped bit. */
     PART_FLIPPED,
+    /** A received snapshot was discarded because its hash was wrong. */
     PARTS_REFUSED,
+    /** A member failed because its log was damaged. */
     DAMAGE_FOUND,
+    /** A member dropped a message that named the wrong group, sender or receiver. */
     FOREIGN_DROPPED,
+    /** The decoder rejected a corrupt message. */
     MALFORMED_DROPPED,
+    /** A member raised an alarm about a message whose term exceeded the limit. */
     ABSURD_TERM,
+    /** Like {@link #HELD_OFF}, when the member had heard from no leader since its start. */
     HELD_OFF_AFTER_START,
+    /** A timer was made to fire late. */
     TIMER_LATE,
+    /** The clocks of a run drifted within the configured bound. */
     DRIFT_WITHIN_BOUND,
+    /** The clocks of a run drifted beyond the configured bound. */
     DRIFT_BEYOND_BOUND,
+    /** A read was answered. */
     READ_ANSWERED,
+    /** A read was refused or timed out. */
     READ_REFUSED,
+    /** A linearizable read was answered. */
     READ_LINEARIZABLE,
+    /** A lease read was answered. */
     READ_BY_LEASE,
+    /** A read with a maximum age was answered. */
     READ_AT_MOST,
+    /** A read with a minimum index was answered. */
     READ_NOT_BEFORE,
+    /** A local read was answered. */
     READ_LOCAL,
+    /** The leader answered a read. */
     READ_AT_LEADER,
+    /** A voter other than the leader answered a read. */
     READ_AT_FOLLOWER,
+    /** A learner answered a read. */
     READ_AT_LEARNER
   }
 
@@ -134,7 +216,7 @@ public final class Counters {
     add(counts, kind, 1);
   }
 
-  /** Counts a step that found a target. */
+  /** Counts a step of a random run, such as an injected fault, that actually took effect. */
   @InternalApi
   public void add(StepKind kind) {
     add(steps, kind, 1);

@@ -55,7 +55,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>Results and snapshot bytes are compared after every command. Use {@link #checkInOtherProcess}
  * to find what differs only in another JVM, such as the order of {@code Set.of} or of a hash map
- * with enum keys. Neither method finds behaviour that differs only on another day.
+ * with enum keys. Neither method detects a dependency on the date.
  */
 @StableApi
 public final class Determinism {
@@ -129,7 +129,7 @@ public final class Determinism {
     return commands;
   }
 
-  /** Runs a new instance, and returns the result and the state after each command, alternating. */
+  /** Runs a new instance. Returns two elements per command: its result, and the state after it. */
   private List<byte[]> resultsAndStates() {
     StateMachine machine = newStateMachine.get();
     List<byte[]> all = new ArrayList<>();

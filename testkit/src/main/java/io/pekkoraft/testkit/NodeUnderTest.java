@@ -173,8 +173,7 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Delivers a message from the present process of another member. If a reply does not say how long
-   * its sender will refuse other candidates, the election timeout of these settings is filled in.
+   * Delivers a message from the present process of another member. A follower's reply promises not to vote for another candidate for {@code holdOffNanos}. If that field is 0, this method sets it to the election timeout.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), withStickiness(message)));
@@ -376,7 +375,7 @@ public final class NodeUnderTest {
     return state().term();
   }
 
-  /** Returns the member that it voted for in its current term, or null if it has not voted. */
+  /** Returns this member's vote in its current term, or null if it has not voted. */
   public @Nullable NodeId vote() {
     return state().hardState().votedFor();
   }

@@ -19,7 +19,7 @@ public abstract class OperatorRequest implements ClientRequest {
     this.payload = payload;
   }
 
-  /** Called once. Not abstract, because released types extend this class. */
+  /** Called once with the outcome. This method is not abstract, to keep the released subclasses compatible. */
   public void answered(Outcome outcome) {}
 
   /** Returns the outcome, or null while the request is pending. */

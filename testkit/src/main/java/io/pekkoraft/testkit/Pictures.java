@@ -54,8 +54,7 @@ public final class Pictures {
    * path to the failure. Runs that pass are therefore not slowed down by recording.
    *
    * @param name the name of the picture's file
-   * @param run performs the run, the same way each time. It must pass the simulation to the
-   *     consumer before it starts it
+   * @param run performs the run, the same way each time. It must pass its simulation to the given consumer before any member starts
    */
   public static <T> T of(String name, Function<Consumer<Simulation>, T> run) {
     return again(

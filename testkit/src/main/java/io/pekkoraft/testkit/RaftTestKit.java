@@ -48,8 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftTestKit {
   /**
    * The default settings of the members: a heartbeat every 100 ms, an election timeout of 1 s, and
-   * a snapshot after each KiB of log. Snapshots are so frequent that tests exercise them, including
-   * the transfer to a lagging member that already has a state.
+   * a snapshot after each KiB of log. Snapshots are this frequent so that even short tests take them and send them to lagging members.
    */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -299,8 +298,7 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that accepts a {@link Replicated} state that changes when it is serialized and
-   * deserialized. Use it if the handlers cannot notice the difference.
+   * Returns a copy that tolerates lossy serialization of a {@link Replicated} state. By default, a test fails if the state differs after it was serialized and deserialized. Use this option only if that difference cannot affect the command handlers.
    *
    * @throws IllegalStateException if this kit runs no replicated state
    */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the state machines and handles of a replicated state in a simulation.
  *
- * @param system provides the serializers and the default timeout, and runs nothing
+ * @param system provides the serializers and the default timeout. No member runs in it
  */
 public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
 
@@ -44,7 +44,7 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
     return new ReplicatedClients(definition, shared);
   }
 
-  /** Returns the argument, or throws if it is null because the test uses the byte API. */
+  /** Returns the argument. Throws if it is null, which means that the test has no replicated state. */
   public static ReplicatedClients required(@Nullable ReplicatedClients clients) {
     if (clients == null) {
       throw new IllegalStateException(

@@ -32,7 +32,7 @@ public final class Requests {
     this.cluster = cluster;
   }
 
-  /** Starts the request at once on the simulation thread, and queues it on any other thread. */
+  /** Starts the request at once if the caller is the simulation thread, and otherwise queues it. */
   void enter(CompletableFuture<?> answer, Runnable begin) {
     if (Thread.currentThread() == owner) {
       begin(new Request(answer, begin));

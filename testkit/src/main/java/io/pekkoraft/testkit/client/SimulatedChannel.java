@@ -55,7 +55,7 @@ record SimulatedChannel(Simulator simulation, SimulatedMember node) implements R
     return false;
   }
 
-  /** A simulated group has only one epoch, so nothing is bound to it. */
+  /** Returns a constant, because a simulated group is never restored from a backup. */
   @Override
   public long epoch() {
     return 0;

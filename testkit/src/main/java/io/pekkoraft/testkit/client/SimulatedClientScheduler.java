@@ -28,7 +28,8 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    // An attempt that ends at the same instant goes first, because its outcome is more specific.
+    // The extra task lets an attempt that times out at the same instant complete the future
+    // first. The attempt's outcome is more specific than this value.
     schedule(delay, () -> execute(() -> future.complete(value.get())));
   }
 

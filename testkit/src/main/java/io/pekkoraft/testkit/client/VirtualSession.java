@@ -45,7 +45,7 @@ final class VirtualSession implements RaftSession {
             .propose(CommandNumbers.numbered(operation, command), timeout)
             .thenAccept(
                 outcome -> {
-                  // Check in a separate event, because a stage would swallow the violation.
+                  // Check in a separate event: a CompletionStage would swallow a violation.
                   simulation.schedule(
                       0,
                       () -> {

@@ -1,6 +1,5 @@
 /**
- * The model of a disk that loses power. The tests of the module {@code persistence} compile this
- * package too, so it may use nothing else of the test kit.
+ * The model of a disk that loses power. This package must not depend on the rest of the test kit, because it is also compiled into the tests of the module {@code persistence}.
  */
 @InternalApi
 @NullMarked

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
  * The loss, duplication and delay of messages on a one-way link.
  *
  * @param drop the probability that a message is lost
- * @param duplicate the probability of a second copy, and then of a third
+ * @param duplicate the probability that a message is duplicated. A duplicated message gets a third copy with the same probability
  * @param reorder whether messages may overtake each other
  * @param tail the probability of an additional delay of up to {@code tailNanos}
  */

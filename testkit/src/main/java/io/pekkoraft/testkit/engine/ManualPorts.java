@@ -201,7 +201,8 @@ public final class ManualPorts implements NodePorts, NodeObserver {
     alarms.add(what);
   }
 
-  // --- fixed answers: the member is alone in its process, never sleeps, and has no store
+  // --- fixed answers: the process runs no other group, this group never sleeps when idle, and
+  // the state machine has no database of its own
 
   @Override
   public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}

@@ -5,12 +5,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database of a state machine that stores its state itself. It is separate from the member's
- * disk, so either may be older than the other.
+ * The database of a state machine that persists its own state. The database is separate from the disk with the member's log, so it may be ahead of that log or behind it.
  */
 public final class SimulatedDatabase {
   private static final int KEPT = 4;
 
+  /** One commit: the serialized state, and the encoded log position that the state has reached. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Committed(byte[] state, byte[] place) {}
 

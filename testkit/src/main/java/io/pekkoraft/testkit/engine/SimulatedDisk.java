@@ -27,7 +27,7 @@ public final class SimulatedDisk {
   private final List<LogBatch> batches = new ArrayList<>();
   private @Nullable SnapshotDescriptor descriptor;
 
-  /** The number of batches that the snapshot replaces but that have not been deleted. */
+  /** The number of leading batches that are covered by the snapshot and not yet deleted. */
   private int replaced;
 
   private boolean fresh = true;
@@ -157,7 +157,7 @@ public final class SimulatedDisk {
     return true;
   }
 
-  /** Deletes replaced batches before {@code firstIndex}, except those that {@code kept} retains. */
+  /** Deletes the batches that the snapshot covers and that end before {@code firstIndex}. The part of the log that {@code kept} reserves for absent members stays. */
   void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
     while (dropped < replaced && endsBy(batches.get(dropped), firstIndex - 1)) {

@@ -116,8 +116,7 @@ public final class SimulatedMember {
   }
 
   /**
-   * Returns the disk that backs this member's votes and acknowledgements in the given
-   * configuration. This may be a lost disk, whose earlier acknowledgements still count.
+   * Returns the disk of the incarnation that the given configuration lists for this member. That disk may have been lost since. It is still returned, because the votes and acknowledgements stored on it remain valid.
    */
   public SimulatedDisk promised(Configuration members) {
     Member known = members.member(id());
@@ -417,7 +416,7 @@ public final class SimulatedMember {
     return present == null ? 1 : present.rounds().lengthened(1);
   }
 
-  /** Returns the leaders' election timeouts about which the process has raised an alarm. */
+  /** Returns the leaders whose mismatched election timeouts this process has reported in an alarm, with those timeouts. */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;
     return present == null ? Map.of() : present.stickiness().reportedTimeouts();

@@ -115,7 +115,7 @@ public final class SimulatedOperations {
   /**
    * Requests a membership change through a member.
    *
-   * @param patience the time that new members have to catch up
+   * @param patience the time limit for new members to catch up
    */
   public MembersOperation changeMembers(
       SimulatedMember node,

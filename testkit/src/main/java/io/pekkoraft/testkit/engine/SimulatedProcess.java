@@ -293,7 +293,7 @@ public final class SimulatedProcess implements NodePorts {
     return invariants.observerOf(node);
   }
 
-  // --- parts of the host that only the full-stack simulation has
+  // --- fixed answers for features that only the full-stack simulation runs
 
   @Override
   public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}

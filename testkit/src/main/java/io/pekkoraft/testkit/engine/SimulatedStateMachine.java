@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * task after the other, concurrently with the member.
  */
 final class SimulatedStateMachine {
-  /** Writing a captured state takes this many disk latencies. Commands are applied meanwhile. */
+  /** The time to write a snapshot in the background, as a multiple of the disk latency. */
   private static final int CAPTURED_DISK_TIMES = 20;
 
   private final Simulator simulation;
@@ -130,7 +130,7 @@ final class SimulatedStateMachine {
     startTask();
   }
 
-  /** Catches failures of the application's code, which also runs when states are compared. */
+  /** Runs a task and handles exceptions from the application's state machine. Any task can get one, because the checks call the state machine to compare states. */
   private void guarded(Runnable work) {
     try {
       work.run();

@@ -204,7 +204,7 @@ public final class SimulatedStorage {
     tellDisk();
   }
 
-  /** Sets whether a failed or interrupted write reaches the disk, which is otherwise random. */
+  /** Sets whether a failed or interrupted write reaches the disk. By default, that is random. */
   public void decideInFlight(boolean stored) {
     decided = stored;
   }

@@ -30,7 +30,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private static final Pieces NOTHING = Pieces.of(NO_BYTES);
 
   /**
-   * An internal task of the connections. It does not reach a role, and is not counted as an event.
+   * A task of the transport itself. The Raft member does not see it, and the simulator does not count it as an event.
    */
   record ConnectionTask(Runnable task) implements Runnable {
     @Override
@@ -92,7 +92,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     return transport.answers(peer.value());
   }
 
-  /** Handles a crash. Half of all crashes take the machine down too, so peers see no close. */
+  /** Handles a crash of the process. In half of all crashes, its connections are closed. The other half simulate a failure of the whole machine, which closes nothing. */
   void end() {
     if ((process.bootId() & 2) == 0) {
       wires.closeAll();
@@ -188,7 +188,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     process.later(0, new ConnectionClosed(NodeId.of(name)));
   }
 
-  /** A run without sleep gets no such event, so that its recorded seeds stay valid. */
+  /** Notifies the member only if its group may sleep when idle. In other runs the extra event is not needed, and would change the runs that known seeds produce. */
   @Override
   public void contactChanged(String name) {
     if (simulation.options().sleepAfterNanos() > 0) {

@@ -38,7 +38,7 @@ public final class SimulatorOptions {
     return ownTransport;
   }
 
-  /** The group sleeps when it has been idle for this long. That needs {@link #useTransport}. */
+  /** Makes the group stop its heartbeats (sleep) after this much idle time. This option requires {@link #useTransport}. */
   public void sleepAfter(long nanos) {
     sleepAfterNanos = nanos;
   }
@@ -48,7 +48,7 @@ public final class SimulatorOptions {
     return sleepAfterNanos;
   }
 
-  /** Leases are not checked in this run, because it breaks their assumptions on purpose. */
+  /** Turns off the checks of leases, for a run that deliberately breaks the assumptions of leases. */
   public void expectNoLeases() {
     driftsBeyondBound = true;
   }

@@ -26,8 +26,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the protocol simulator. That simulator hands a member one event at a time, so
- * each event is one step.
+ * Records a run of the protocol simulator for a picture, in which each member has a lane. The simulator hands a member one event at a time, so each event is one step of the picture.
  */
 public final class SimulatorRecorder extends RunRecorder implements SimulationListener {
   private final Simulator simulation;
@@ -38,7 +37,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
   private final Map<Long, Message> flights = new HashMap<>();
   private final IdentityHashMap<Envelope, Message> held = new IdentityHashMap<>();
 
-  /** The messages of the present event, to recognise the copies that the network makes. */
+  /** The messages sent during the present event. A message that appears twice was duplicated by the network. */
   private final IdentityHashMap<Envelope, Message> newest = new IdentityHashMap<>();
 
   private final Map<Operation, Recording.Operation> operations = new HashMap<>();
@@ -310,7 +309,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     }
   }
 
-  /** Adds the commit to the step of the member that commits the entry first. */
+  /** Notes the commit in the current step, which belongs to the first member to commit the entry. */
   @Override
   public void committed(LogEntry entry) {
     String command = simulation.workload().describe(entry.payload());

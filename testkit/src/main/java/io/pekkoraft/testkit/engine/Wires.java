@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a process on a simulated network. A message on a connection is subject to the
- * network's faults like any other. Control signals between the two ends take a fixed time, so that
- * they consume no random numbers.
+ * network's faults like any other. Control signals, such as opening and closing a connection, have a fixed delay, so that they consume no random numbers.
  */
 @InternalApi
 public final class Wires implements Connections {
@@ -202,7 +201,7 @@ public final class Wires implements Connections {
       }
       Host there = to.owner().host();
       if (owner.host().isCut(there)) {
-        silent = true; // TCP delivers no data behind a lost segment
+        silent = true; // TCP delivers nothing that follows a lost segment
         return;
       }
       owner.outside(

@@ -43,7 +43,7 @@ public final class Workload {
   private @Nullable Function<RandomGenerator, byte[]> commands;
   private Function<byte[], String> words = BytesText::of;
 
-  /** Applies the commands to a coordination table. */
+  /** Makes members also apply the commands to a coordination table, the state machine of leases. */
   public void useTables() {
     states = version -> new HashedState(true, version, ballastBytes);
   }
@@ -87,7 +87,7 @@ public final class Workload {
     return onDisk;
   }
 
-  /** Returns true for at most one member, so that the others always keep the state. */
+  /** Returns whether this member's database may lose commits. Only one member's database may, so that the other members can always supply the lost state. */
   public boolean mayLoseState(SimulatedMember node) {
     return onDisk && node.index() == 1;
   }

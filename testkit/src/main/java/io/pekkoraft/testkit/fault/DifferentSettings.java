@@ -9,8 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Members whose election timeouts and heartbeats differ, and change at some restarts, as in a
- * rolling change of the configuration. No timeout is longer than that of the group.
+ * Gives each member a random election timeout and heartbeat interval, and draws new ones at some restarts. This simulates a rolling change of the configuration. No timeout exceeds the one in the group's settings.
  */
 public final class DifferentSettings implements Function<SimulatedMember, NodeSettings> {
   private static final int SHORTEST = 5;

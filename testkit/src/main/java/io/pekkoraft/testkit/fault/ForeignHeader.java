@@ -7,8 +7,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 
 /**
- * The ways in which a header can name a sender outside this group, or a receiver other than the
- * present process.
+ * The kinds of wrong message headers. Each kind names either a sender that is not in this group, or a receiver that is not the receiving process.
  */
 public enum ForeignHeader {
   OTHER_CLUSTER {
@@ -25,7 +24,7 @@ public enum ForeignHeader {
       return ofGroup(header, new GroupIdentity(group.cluster(), "another", group.incarnation()));
     }
   },
-  /** The same group, formed again. */
+  /** A group with the same name that was formed separately. */
   OTHER_FORMATION {
     @Override
     Header of(Header header, long stranger) {
@@ -48,7 +47,7 @@ public enum ForeignHeader {
       return to(header, header.toIncarnation() - 1, header.toLife());
     }
   },
-  /** Addressed to another start of the receiver. */
+  /** Addressed to another boot id of the receiver, as if the receiver had restarted. */
   OTHER_LIFE {
     @Override
     Header of(Header header, long stranger) {
@@ -77,8 +76,7 @@ public enum ForeignHeader {
   }
 
   /**
-   * Returns a copy with this kind of header and a much higher term, so that accepting it has a
-   * visible effect.
+   * Returns a copy of the message with this kind of header and a much higher term. A member that wrongly accepts the copy changes its term, which the checks detect.
    */
   public Envelope later(Envelope sent, long stranger) {
     PeerMessage message = sent.message();

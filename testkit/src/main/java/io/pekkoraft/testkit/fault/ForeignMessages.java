@@ -16,9 +16,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that no running member of this group has sent. Each is a copy of a recent message with
- * another header or other bytes, and with a much higher term, so that it has a visible effect if a
- * member accepts it by mistake.
+ * Injects messages that no running member of this group has sent. Each is a copy of a recent message with a wrong header, a wrong term or corrupt bytes. Copies with a wrong header also get a much higher term, so that the checks notice if a member accepts one.
  */
 final class ForeignMessages {
   private static final int MESSAGES = 8;
@@ -50,7 +48,7 @@ final class ForeignMessages {
     return deliver(world, random, sent -> ForeignHeader.OTHER_CLUSTER.later(sent, 0));
   }
 
-  /** Another group, or another incarnation of this one. */
+  /** Delivers messages from another group, or from another incarnation of this group. */
   static @Nullable String otherGroup(World world, SplittableRandom random) {
     ForeignHeader other =
         random.nextBoolean() ? ForeignHeader.OTHER_FORMATION : ForeignHeader.OTHER_GROUP;
@@ -64,12 +62,12 @@ final class ForeignMessages {
         sent -> isMembershipNotice(sent) ? null : ForeignHeader.OTHER_INCARNATION.later(sent, 0));
   }
 
-  /** Membership notices are accepted from any sender, because a lagging member depends on them. */
+  /** Returns whether the message tells its receiver about a membership change. Such messages are not forged, because members accept them from any sender: a lagging member may not know the sender yet. */
   private static boolean isMembershipNotice(Envelope sent) {
     return sent.message() instanceof Introduction || sent.message() instanceof Removed;
   }
 
-  /** Addressed to another data directory, or another boot id, of the receiver. */
+  /** Delivers messages that name the wrong incarnation or the wrong boot id of their receiver. */
   static @Nullable String otherReceiver(World world, SplittableRandom random) {
     boolean otherBoot = random.nextBoolean();
     ForeignHeader other = otherBoot ? ForeignHeader.OTHER_LIFE : ForeignHeader.OTHER_RECEIVER;
@@ -105,8 +103,7 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers either messages with a term beyond the limit, which would block the group forever, or
-   * vote requests with a very high but valid term and an empty log.
+   * Delivers messages with very high terms, in one of two ways. Either the terms exceed the limit, and would block the group forever if a member accepted them. Or the terms are valid, and the messages are vote requests from a candidate with an empty log.
    */
   static @Nullable String termBomb(World world, SplittableRandom random) {
     boolean absurd = random.nextBoolean();

@@ -13,8 +13,7 @@ import java.util.SplittableRandom;
  * Injects random faults of processes, disks and the network for a period, and then ends them all.
  * Each run enables only a random subset of the kinds, so that those kinds occur often.
  *
- * <p>The faults work with any state machine. Kinds that depend on the meaning of commands, or that
- * disable a member permanently, are left to the random test's {@code Plan}.
+ * <p>The faults work with any state machine. This class omits faults that depend on the meaning of commands or disable a member permanently. Only the library's own random tests inject those.
  */
 public final class RandomFaults {
   private static final Set<StepKind> KINDS = kinds();
@@ -46,7 +45,7 @@ public final class RandomFaults {
   private static Set<StepKind> kinds() {
     Set<StepKind> kinds = EnumSet.range(StepKind.WEATHER, StepKind.LATE_TIMERS);
     kinds.addAll(EnumSet.range(StepKind.OTHER_CLUSTER, StepKind.WRONG_VERSION));
-    kinds.remove(StepKind.REPLAYED); // left to plans, which can be shrunk
+    kinds.remove(StepKind.REPLAYED);
     kinds.remove(StepKind.CONNECTIONS_BROKEN);
     kinds.remove(StepKind.CONNECTIONS_SILENT);
     kinds.remove(StepKind.STATE_MACHINE_THROWS);

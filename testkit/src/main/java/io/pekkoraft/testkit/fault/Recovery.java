@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks liveness after the faults have ended (L1 to L6): a leader is elected, a command is
- * committed and all members converge, each within its time limit and within few terms. It does not
- * wait for members that are permanently out.
+ * Checks that a group recovers after all faults have ended (liveness rules L1 to L6). A leader must be elected, a command must be committed, and all members must converge. Each step has a time limit, and the term may grow by at most 3. Members that have lost their data are ignored.
  */
 public final class Recovery {
   private static final long PROBE_GAP_NANOS = 200_000_000;
@@ -32,7 +30,9 @@ public final class Recovery {
    */
   public void check(Runnable stopClients) {
     long healed = simulation.nowNanos();
-    simulation.runUntil(healed); // a message deferred by a pause may carry a forged term
+    // Deliver the messages that a pause has deferred before reading the highest term, because
+    // a fault may have forged one of them with a higher term.
+    simulation.runUntil(healed);
     long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
     long rounds = 4 * roundFactor();
     Duration longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());
@@ -64,7 +64,7 @@ public final class Recovery {
     }
   }
 
-  /** Slow replies may have lengthened the election rounds, which lasts until there is a leader. */
+  /** Returns the largest factor by which any member has lengthened its election rounds. Members do that after slow replies, and keep the longer rounds until there is a leader. */
   private long roundFactor() {
     return simulation.nodes().stream().mapToLong(SimulatedMember::roundFactor).max().orElse(1);
   }

@@ -26,7 +26,7 @@ public final class SwarmMembers {
   private static final long OPERATOR_NANOS = 700_000_000;
   private static final Duration READMISSION = Duration.ofSeconds(5);
 
-  /** A requested change that has not begun within this time never begins. */
+  /** The time after which a requested change can no longer begin. */
   private static final long LATEST_NANOS = 20_000_000_000L;
 
   private record RequestedChange(Configuration members, long atNanos) {}
@@ -60,7 +60,7 @@ public final class SwarmMembers {
   /** Returns whether the group can still make progress if this member loses its disk. */
   public boolean mayLose(SimulatedMember node) {
     if (node.isOut() || (simulation.hasWitnesses() && !(readmits && node.member().witness()))) {
-      return false; // the others might not have the commands
+      return false; // already lost, or the remaining copies might all be on witnesses
     }
     if (simulation.nodes().stream().anyMatch(other -> other.needsStateOf(node))) {
       return false;
@@ -201,7 +201,7 @@ public final class SwarmMembers {
 
   // --- operators' requests
 
-  /** An operator asks for a random set of members; newcomers may join for that. */
+  /** Requests a change to a random set of members, and may start a new process for it first. */
   @Nullable String change(SplittableRandom random) {
     List<SimulatedMember> nodes = simulation.nodes();
     if (nodes.size() < MOST_MACHINES && random.nextInt(3) == 0) {

@@ -53,7 +53,7 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses the number of witnesses. A separate generator leaves the seed's other choices intact.
+   * Chooses the number of witnesses. This method uses its own random generator, so that it does not affect the other choices made from the seed.
    */
   public static int witnesses(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed ^ WITNESS_SALT);
@@ -80,8 +80,7 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses how members store their states. One run of four uses captured snapshots or a database,
-   * and one of five has large states.
+   * Chooses how members store their states. In one run of four, they either write snapshots in the background or keep their states in databases. In one run of five, the snapshots are large.
    */
   public static void chooseStates(long seed, Simulator simulation) {
     SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);
@@ -96,7 +95,7 @@ public record SwarmSetup(
     }
   }
 
-  /** Allows commands so large that the backlog of a slow disk exceeds one batch. */
+  /** Returns settings that allow large commands, so that the writes queued for a slow disk need more than one batch. */
   private static NodeSettings bigCommands(SplittableRandom random) {
     return new NodeSettings(
         Duration.ofMillis(100),

@@ -358,7 +358,7 @@ public final class SwarmWorld implements World {
     return isRunning(member) && !node(member).isPaused() ? node(member).status().stopped() : null;
   }
 
-  /** Keeps polling after the faults have ended, because several commands may need to be skipped. */
+  /** Starts to look periodically for stopped state machines, and skips the commands that stopped them. This continues after the faults have ended, because the log may hold more such commands. */
   @Override
   public void skipPoison() {
     if (!skips) {

@@ -202,7 +202,7 @@ public interface World {
   }
 
   /**
-   * An operator asks for a random set of members; newcomers may join for that.
+   * Requests a change to a random set of members, and may start a new process for it first.
    *
    * @return a description of the request, or null if none was made
    */

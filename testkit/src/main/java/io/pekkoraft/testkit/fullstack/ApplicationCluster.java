@@ -48,7 +48,7 @@ public final class ApplicationCluster implements AutoCloseable {
   private final Consumer<ActorSystem<?>> started;
   private final List<Machine> machines = new ArrayList<>();
 
-  /** Reused across restarts, because the world caches the resolved form of each instance. */
+  /** The configuration of each process. Restarts reuse the same object, because the world caches resolved configurations by identity. */
   private final Map<String, Config> configs = new HashMap<>();
 
   private final Map<String, Config> own = new HashMap<>();
@@ -79,9 +79,7 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Sets the configuration of one process, which overrides the common configuration from the
-   * process's next start on. It replaces the process's earlier configuration of this kind. Use it
-   * to change a setting on one member after another.
+   * Sets configuration for one process, which takes effect at its next start. The new values override the common configuration, and replace any that were set for this process before. Use this method to test a rolling change of a setting.
    *
    * @param hocon the configuration, in the syntax of a configuration file
    */
@@ -155,7 +153,7 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Returns the actor system of a running process. You can send messages to its actors directly,
-   * but code that starts something in it must run inside {@link #on}.
+   * but calls that start an actor, a group or a singleton must run inside {@link #on}.
    *
    * @throws IllegalStateException if the process is not running
    */
@@ -253,8 +251,7 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all cuts and the delays for kinds of messages. Held messages stay held until they are
-   * released or {@link #calm} is called.
+   * Ends all cuts, and all delays set with {@link #delay}. Held messages stay held until they are released or {@link #calm} is called.
    */
   public void heal() {
     world.network().healAll();
@@ -338,9 +335,7 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Lets virtual time pass until a stage that Pekko created is complete, such as that of an ask or
-   * a lease. Do not pass a derived stage, such as the result of {@code thenApply}, because another
-   * thread may complete that at any time.
+   * Lets virtual time pass until a stage is complete. Pass the stage exactly as Pekko returned it, for example from an ask or a lease. Do not pass a derived stage, such as the result of {@code thenApply}, because another thread may complete it at any time.
    *
    * @param what a description of the stage, for the failure report
    * @return the value of the stage

@@ -151,8 +151,7 @@ public final class ApplicationTestKit {
 
   /**
    * Returns a copy with additional configuration for one process, which overrides the common
-   * configuration. A later call for the same process adds to it and wins any conflict. {@link
-   * ApplicationCluster#configure} replaces it for later starts.
+   * configuration. Repeated calls for one process are merged, and later values take precedence. To change the values during a test, use {@link ApplicationCluster#configure}.
    *
    * @param name the name of the process
    * @param hocon the configuration, in the syntax of a configuration file
@@ -172,8 +171,7 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Returns a copy in which a replicated state that does not survive its serializer is only
-   * reported in the members' status, as in production. By default it fails the test.
+   * Returns a copy that tolerates lossy serialization of a replicated state. By default, a test fails if the state differs after it was serialized and deserialized. With this option, the members only report the difference in their status, as in production.
    */
   public ApplicationTestKit toleratingLossyStates() {
     ApplicationTestKit copy = copy();

@@ -94,7 +94,7 @@ public final class Disk {
 
   /**
    * Sets whether overwriting existing bytes also takes space, as on a copy-on-write file system. In
-   * that mode, a write that does not fit is performed as far as there is space.
+   * that mode, a write that does not fit fills the remaining space and then fails.
    */
   public void setCopiesOnWrite(boolean copies) {
     copiesOnWrite = copies;
@@ -154,8 +154,7 @@ public final class Disk {
   }
 
   /**
-   * Returns whether a write or flush has failed, or whether a write may have been omitted for lack
-   * of space.
+   * Returns whether a write or flush has failed. It also returns true if a process has queried the free space while that was limited, because the process may then have skipped a write.
    */
   public boolean hasFailed() {
     return failedFlushes > 0 || hasLackedSpace();
@@ -348,8 +347,7 @@ public final class Disk {
   }
 
   /**
-   * Returns the names of the non-empty subdirectories. A directory stays listed until the deletion
-   * of its last file is durable, so that code that deletes a tree can flush it.
+   * Returns the names of the non-empty subdirectories. A directory counts as non-empty until the deletion of its last file is durable. Code that deletes a tree can therefore still find the directory and flush it.
    */
   @InternalApi
   public List<String> directories(String path) {

@@ -16,8 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Observes the instances of one singleton in all processes of an {@link ApplicationCluster}, and
- * fails the test unless only one acts at a time. Create one for each run, and wrap the singleton's
- * behaviour with {@link #observed}:
+ * fails the test if two instances act at the same time. Create one observer for each run, and wrap the singleton's behaviour with {@link #observed}:
  *
  * <pre>{@code
  * Instances instances = Instances.of("invoice-numbers");
@@ -27,10 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *         "invoice-numbers");
  * }</pre>
  *
- * <p>Two rules are checked, in the order of virtual time. No instance may begin a handler once an
- * instance with a greater token has begun one, and no token may belong to two processes. A handler
- * is the instance's start, a message, or a signal other than {@code PostStop} and {@code
- * PreRestart}.
+ * <p>An instance <em>acts</em> when it starts, handles a message, or handles a signal other than {@code PostStop} and {@code PreRestart}. Two rules are checked. An instance must not act after an instance with a greater fencing token has acted. Two processes must not have the same token.
  */
 @StableApi
 public final class Instances {
@@ -112,7 +108,7 @@ public final class Instances {
     return begun.stream().map(one -> one.token).toList();
   }
 
-  /** Returns the number of handlers that have begun. */
+  /** Returns how often any instance has acted. */
   public long acts() {
     return acts;
   }

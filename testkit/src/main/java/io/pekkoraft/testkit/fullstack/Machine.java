@@ -255,10 +255,9 @@ public final class Machine {
   }
 
   /**
-   * Blocks the threads of some dispatchers, as if the disk or the code that they wait for hung. The
-   * rule replaces any earlier one.
+   * Blocks the threads of some dispatchers, to simulate a hanging disk or state machine. Each call replaces the previous selection.
    *
-   * @param which selects by name among the dispatchers that wait for the disk
+   * @param which selects dispatchers by name. Only dispatchers that may wait for the disk can be selected
    */
   public void hang(Predicate<String> which) {
     hangAny(dispatcher -> isDiskThread(dispatcher) && which.test(dispatcher));

@@ -141,7 +141,7 @@ public final class Network {
     world.fault("network", "heal " + from + " -> " + to);
   }
 
-  /** Ends all cuts and the delays for kinds of messages. Held messages stay held. */
+  /** Ends all cuts, and all delays set with {@link #delay(Predicate, Duration)}. Held messages stay held. */
   public void healAll() {
     cuts.clear();
     delays.clear();
@@ -218,8 +218,7 @@ public final class Network {
   }
 
   /**
-   * Returns the number of messages that were lost at random, to a cut, or because the receiving
-   * process was down.
+   * Returns the number of lost messages. It includes random losses, messages on cut links, and messages to processes that were down.
    */
   public long lost() {
     return lost;
@@ -230,7 +229,7 @@ public final class Network {
     return lostByChance;
   }
 
-  /** Returns the number of messages that later ones on the same link were allowed to overtake. */
+  /** Returns the number of messages that were chosen for reordering; see {@link #reorder}. */
   public long overtaken() {
     return overtaken;
   }
@@ -265,8 +264,7 @@ public final class Network {
   }
 
   /**
-   * Sends a message of the transport's address lookup. Only cuts affect it, and tests do not see
-   * it.
+   * Sends a message with which the TCP transport looks up a peer's address. A cut drops such a message, but other faults, holds and listeners do not apply to it.
    */
   private void sendLookup(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {

@@ -179,8 +179,7 @@ public final class Incident {
   }
 
   /**
-   * Removes the earliest event that does not wait for its send event. If all events wait, the
-   * records are inconsistent, and the earliest one is taken.
+   * Removes and returns the earliest event that is ready. The arrival of a message is ready only after its sending has been placed. If no event is ready, the records are inconsistent, and the earliest event is taken anyway.
    */
   private @Nullable Event next(List<Deque<Event>> left) {
     Comparator<Event> earliest = Comparator.comparingLong(clock::nanos);
@@ -229,7 +228,7 @@ public final class Incident {
     recording.state(event.lane, state);
   }
 
-  /** Moves to a term, and forgets the leader if it is a new one. Returns false for a stale term. */
+  /** Sets the term, and clears the leader if the term is new. Returns false for a stale term. */
   private static boolean enterTerm(@Nullable Object[] state, long term) {
     if (state[TERM] instanceof Long present && present >= term) {
       return present == term;
@@ -273,7 +272,7 @@ public final class Incident {
         && clock.nanos(there.get(there.size() - 1)) - sentNanos > LOST_AFTER_NANOS;
   }
 
-  /** Returns the time from which a record contains all messages of a kind. */
+  /** Returns the time at which a record's coverage of this kind of message begins. */
   private long begins(List<Event> lane, String kind) {
     return lane.stream()
         .filter(event -> event.line instanceof Message one && one.kind().equals(kind))

@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the checks in {@code safety} on the recorded message headers. */
+/** Runs the checks of the package {@code safety} on the message headers in flight records. */
 final class RecordChecks {
   private static final Set<String> OF_LEADERS =
       Set.of("Heartbeat", "AppendEntries", "InstallSnapshot", "TimeoutNow");
 
-  /** The messages that a member sends in its own term. */
+  /** The kinds of messages that carry the sender's current term. */
   private static final Set<String> IN_OWN_TERM =
       Set.of(
           "Heartbeat",

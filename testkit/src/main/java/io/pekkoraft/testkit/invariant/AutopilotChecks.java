@@ -21,8 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the membership changes and leadership transfers of the autopilot: I36. It tracks
- * independently which members answer a leader.
+ * Checks the membership changes and leadership transfers that a leader's autopilot starts on its own (invariant I36). This class keeps its own record of the members that answer each leader.
  */
 public final class AutopilotChecks {
   /** The factor by which drift and late heartbeats may distort a leader's time measurements. */
@@ -33,7 +32,7 @@ public final class AutopilotChecks {
   /** The number of transfers from a leader to a member, and the time of the latest. */
   private record HandedOver(int times, long atNanos) {}
 
-  /** An instant, given as a term and the time for which its leader had led. */
+  /** A point in time, given as a term and the time since that term's leader was elected. */
   private record LeaderTime(long term, long nanos) {}
 
   private record Boot(NodeId member, long number) {}
@@ -46,7 +45,7 @@ public final class AutopilotChecks {
   private final Map<SimulatedMember, Change> decided = new HashMap<>();
   private final Map<Boot, Long> startedNanos = new HashMap<>();
 
-  /** The start time of the newest sender process that the receiver has heard from. */
+  /** For each link, when the sender's process started. Only processes that the receiver has heard from count. */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
   private final Map<Member, LeaderTime> admitted = new HashMap<>();

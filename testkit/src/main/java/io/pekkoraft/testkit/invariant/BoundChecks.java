@@ -15,7 +15,7 @@ import io.pekkoraft.testkit.safety.AcknowledgementSafety;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Checks the limits on uncommitted entries, message sizes and appends in flight: I31. */
+/** Checks the limits on uncommitted entries, message sizes and appends in flight (invariant I31). */
 final class BoundChecks {
 
   /** The last indexes of the unacknowledged appends from a leader to one follower. */
@@ -46,8 +46,7 @@ final class BoundChecks {
     }
 
     /**
-     * Returns the number of unacknowledged appends. A probe to a restarted follower may already be
-     * acknowledged when it is sent.
+     * Returns the number of unacknowledged appends. Even an append that was just sent may not count: a probe to a restarted follower can repeat entries that were acknowledged earlier.
      */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
@@ -100,7 +99,7 @@ final class BoundChecks {
         () -> bytes + " B");
   }
 
-  /** Counts only the entries of the current term. Earlier leaders limited the inherited ones. */
+  /** Counts only the entries of the current term, because the limit for older entries was enforced by earlier leaders. */
   private static long uncommittedBytes(NodeState state) {
     RaftLog log = state.log();
     long bytes = 0;
@@ -145,7 +144,7 @@ final class BoundChecks {
       int inFlight = window.sent(append);
       invariants.check(
           append.slice().previous().index() >= window.known
-              || simulation.network().copies().isAny(), // replies of duplicates are ignored
+              || simulation.network().copies().isAny(), // leaders ignore a member that runs twice
           "conduct: what a follower has acknowledged is not sent again",
           node,
           () -> append.slice() + " to " + to.id() + ", which has " + window.known);

@@ -12,15 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Compares what clients were told with what was committed: I17 to I19, and I21 for every request
- * that goes through the log.
+ * Compares the outcomes that clients received with the committed entries, for every request that goes through the log (invariants I17 to I19 and I21).
  */
 public final class ClientChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;
   private final Map<Long, Operation> operations = new HashMap<>();
 
-  /** For each operation, the highest index that any client had been told of when it began. */
+  /** For each operation, the value of {@link #answeredIndex()} when the operation was proposed. */
   private final Map<Long, Long> answeredBefore = new HashMap<>();
 
   private long answeredIndex;
@@ -54,7 +53,7 @@ public final class ClientChecks {
     long id = ByteBuffer.wrap(entry.payload()).getLong(timed ? 1 : 0);
     Operation operation = operations.get(id);
     if (operation == null && id >= HashedState.FIRST_FOR_TIMERS) {
-      return; // these clients check their own commands
+      return; // the test clients that start timers check their own commands
     }
     safety.committed(id, entry.index());
     long known = answeredBefore.getOrDefault(id, 0L);

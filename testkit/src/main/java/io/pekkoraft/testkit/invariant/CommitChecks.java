@@ -26,7 +26,7 @@ import java.util.Set;
 
 /**
  * Records each entry when the first member commits it, and passes the committed log to {@link
- * CommitSafety}. It checks the parts of I7 that need a member's role and state.
+ * CommitSafety}. This class itself checks the commit rules that depend on a member's role and state (invariant I7).
  */
 public final class CommitChecks {
 
@@ -52,7 +52,7 @@ public final class CommitChecks {
   private final List<Committed> history = new ArrayList<>();
   private final List<LogEntry> skips = new ArrayList<>();
 
-  /** For each member, the ids that it suspects of being used by two processes. */
+  /** For each member, the peers that it suspects of running twice under the same id. */
   private final Map<SimulatedMember, Set<NodeId>> doubted = new HashMap<>();
 
   CommitChecks(Simulator simulation, Invariants invariants, ClientChecks clients) {
@@ -67,8 +67,7 @@ public final class CommitChecks {
   }
 
   /**
-   * Tracks the sender's suspicions. A notice to the suspect itself only relays another member's
-   * report.
+   * Tracks which peers the sender suspects of running twice. A message addressed to the suspected peer is ignored, because it only relays another member's suspicion.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
@@ -149,8 +148,7 @@ public final class CommitChecks {
   /**
    * Checks a change of a member's commit index.
    *
-   * @param members the configuration before the event, because a leader may append the next one
-   *     immediately after a commit
+   * @param members the configuration in which the commit was decided. It may differ from the current one, because a leader can append a new configuration right after a commit
    */
   public void changed(SimulatedMember node, long before, NodeState state, Configuration members) {
     long commit = state.commitIndex();

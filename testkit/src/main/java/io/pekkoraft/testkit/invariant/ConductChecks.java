@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the rules that liveness depends on, so that a bug is found before the group stalls. It
- * also checks the part of I26 that forbids a pre-vote to reset the election timer.
+ * also checks that a pre-vote request does not reset the election timer (invariant I26).
  */
 public final class ConductChecks {
 
@@ -213,7 +213,7 @@ public final class ConductChecks {
             || node.kind() != RaftStatus.Role.FOLLOWER
             || watched[node.index()].hindered
             || !node.state().configuration().isVoter(node.id())
-            || simulation.network().copies().isAny(), // replies of duplicates are ignored
+            || simulation.network().copies().isAny(), // leaders ignore a member that runs twice
         "conduct: a leader gives its peers time to answer",
         node,
         () -> "it gave up after " + quiet / 1_000_000 + " ms");

@@ -9,8 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks that only effects of applied entries are carried out, and that each is repeated until it
- * succeeds: I38.
+ * Checks the side effects that state machines request (invariant I38). An effect may begin only after its entry was applied, and the log may mark it as done only after it has succeeded.
  */
 public final class EffectChecks {
   private final Invariants invariants;

@@ -24,7 +24,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks terms, votes and leaders: the majority that I1 needs, I23, I26, I29 and leader stickiness.
+ * Checks terms, votes and leaders (invariants I1, I23, I26 and I29). This class also checks leader stickiness: a member that has recently heard from a leader must not vote for another candidate.
  */
 public final class ElectionChecks {
 
@@ -190,7 +190,7 @@ public final class ElectionChecks {
   /**
    * A leader's heartbeat timer has fired.
    *
-   * @return the time since a majority last answered. A late timer adds at most two intervals
+   * @return the time since a majority last answered. A gap between two heartbeats counts as at most two intervals, which excludes the leader's own pauses
    */
   long quietNanosAtBeat(SimulatedMember leader) {
     Watched w = watched[leader.index()];
@@ -200,7 +200,7 @@ public final class ElectionChecks {
     w.beatAtNanos = now;
     w.hadQuickAnswers |=
         now - byQuorum(leader, w.answeredBeatNanos, now) < leader.electionTimeoutNanos() / 2
-            && !simulation.network().copies().isAny(); // replies of duplicates are ignored
+            && !simulation.network().copies().isAny(); // leaders ignore a member that runs twice
     return w.ranNanos - byQuorum(leader, w.heardNanos, w.ranNanos);
   }
 
@@ -233,9 +233,7 @@ public final class ElectionChecks {
   }
 
   /**
-   * Returns whether the leader may keep waiting for a majority because its election was slow. It
-   * may wait twice as long as the election took, up to eight election timeouts. The wait counts
-   * from the election if a majority has ever answered quickly, and otherwise from the last answers.
+   * Returns whether a slow election allows the leader to keep waiting for replies from a majority. The leader may wait twice as long as its election took, up to eight election timeouts. Normally that time is measured from the last replies. Once a majority has replied quickly in this term, it is measured from the election.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -281,7 +279,7 @@ public final class ElectionChecks {
     }
   }
 
-  /** Returns the invariant that forbids this message to change the member, or null. */
+  /** If this message must leave the member unchanged, returns the name of the invariant that says so. Otherwise returns null. */
   private static @Nullable String noChangeRule(
       Watched w, Envelope envelope, boolean believable, boolean dropped) {
     PeerMessage message = envelope.message();

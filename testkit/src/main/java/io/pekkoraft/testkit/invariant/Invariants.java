@@ -35,10 +35,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the events of the protocol simulator to all checks. They run after every event and, where
- * possible, at the cause: when a reply is sent, a role begins or a batch reaches the disk. They
- * rely on the simulator's knowledge of the whole run, not on what members believe. The package
- * {@code safety} has the invariants that other observers check too.
+ * Passes the events of the protocol simulator to all checks. The checks run after every event, and many also run at the moment when a reply is sent, a role begins or a batch reaches the disk. They rely on the simulator's knowledge of the whole run, not on what members believe. Checks that are shared with the full-stack simulator and the incident tool are in the package {@code safety}.
  */
 public final class Invariants implements Checks {
 
@@ -206,7 +203,7 @@ public final class Invariants implements Checks {
     }
   }
 
-  /** Ends the run. The checks in {@code safety} report here. */
+  /** Throws a violation, which ends the run. The checks of the package {@code safety} call this method. */
   @SuppressWarnings("DoNotCallSuggester") // always throws by design
   void violated(SimulatedMember node, String invariant, String what) {
     throw violation(node, invariant, node + "  --  " + what);
@@ -398,7 +395,9 @@ public final class Invariants implements Checks {
   @Override
   public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
     if (snapshot.index() < states.handedIndex(node)) {
-      logs.look(node); // the skip entry that causes this rollback was committed just now
+      // The state is rolled back to skip a command. The entry that orders the skip was
+      // committed during this event, so the checks have yet to see that commit.
+      logs.look(node);
     }
     states.handed(node, snapshot);
   }

@@ -18,13 +18,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the leaderships that members publish, and leadership transfers: I23, I30. */
+/** Checks the leaderships that members publish, and leadership transfers (invariants I23, I30). */
 public final class LeadershipChecks {
 
   /** The state that these checks track for one member. */
   private static final class Watched {
     long bootNanos;
-    // from the latest leader's newest message, by send time
+    // the fields of the most recently sent leader message that this member has accepted
     long heardTerm;
     long heardSentNanos;
     long heardTransfer;
@@ -130,11 +130,10 @@ public final class LeadershipChecks {
             : message instanceof InstallSnapshot install ? install.transferId() : 0;
   }
 
-  // --- the stickiness rule and its one exception
+  // --- transfers, during which a member may vote although it has just heard from a leader
 
   /**
-   * Returns whether the current vote request belongs to a transfer that this member believes
-   * active.
+   * Returns whether the current vote request is part of a leadership transfer that the leader has announced to this member.
    */
   boolean isLiftedFor(SimulatedMember node) {
     VoteRequest asked = of(node).asked;
@@ -230,10 +229,12 @@ public final class LeadershipChecks {
             node,
             () -> "term " + newestTerm + " is led by " + leaders.get(newestTerm));
       }
+      // Two cases are exempt: the lease is not held yet, or the members' timeouts differ. A leader
+      // moves the start of its lease back if a voter has a shorter timeout.
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
-              || !published.holds(node.localNanos()) // a voter may have promised nothing yet
-              || simulation.options().membersDiffer(), // a shorter promise backdates the send
+              || !published.holds(node.localNanos())
+                  || simulation.options().membersDiffer(),
           "I23 a leadership does not count its election",
           node,
           () -> "term " + published.term());

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks configurations and membership changes: I24, I25. */
+/** Checks configurations and membership changes (invariants I24, I25). */
 public final class MembersChecks {
   private final Simulator simulation;
   private final Invariants invariants;
@@ -30,7 +30,7 @@ public final class MembersChecks {
   /** The changes that wait for an answer, each with the member that was asked. */
   private final Map<MembersOperation, SimulatedMember> open = new HashMap<>();
 
-  /** The pending changes that the asked member has appended as the leader. */
+  /** The pending changes that were requested directly from a leader and appended by that leader. */
   private final Set<MembersOperation> begun = new HashSet<>();
 
   MembersChecks(Simulator simulation, Invariants invariants) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessChecks implements NodeObserver {
   /**
-   * The number of parts from which a snapshot counts as large: several windows of parts in flight.
+   * A snapshot with at least this many parts counts as large. The number is several times the number of parts that can be in flight.
    */
   public static final int MANY_PARTS = 24;
 
@@ -215,8 +215,7 @@ public final class ProcessChecks implements NodeObserver {
   }
 
   /**
-   * Returns whether the member has just recorded a mismatch, which it does before raising the
-   * alarm.
+   * Returns whether the current alarm is about a leader with a different election timeout. A member records such a mismatch just before it raises the alarm.
    */
   private boolean isNewTimeoutMismatch() {
     Map<NodeId, Long> now = node.reportedTimeouts();

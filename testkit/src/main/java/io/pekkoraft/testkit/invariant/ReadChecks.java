@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks reads that need no log entry: I22. Each must see at least what its consistency level
- * promises, judged by the commit index of any member and by the true time.
+ * Checks reads that need no log entry (invariant I22). Each read must be as fresh as its consistency level promises. Freshness is measured against the highest commit index of all members, in the simulator's time.
  */
 public final class ReadChecks {
   private final Simulator simulation;

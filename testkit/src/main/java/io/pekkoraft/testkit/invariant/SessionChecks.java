@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a session's command takes effect once, and that retries get the same result: I20. */
+/** Checks that a session's command takes effect once, and that retries get the same result (invariant I20). */
 public final class SessionChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;
@@ -53,7 +53,9 @@ public final class SessionChecks {
   }
 
   private void checkTable(SimulatedMember node, LogEntry entry, ProtocolState own) {
-    if (invariants.commits().skips().isEmpty()) { // a skip can make stored replies differ
+    // Members learn at different times that a command is skipped, so their stored replies can
+    // differ. Sessions are therefore compared only until the first skip.
+    if (invariants.commits().skips().isEmpty()) {
       long hash = hash(own);
       Long first = tables.putIfAbsent(entry.index(), hash);
       invariants.check(

@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks which commands each member's state lacks because a log entry skips them: I33. After that
- * entry all states lack them. Before it, a member that already knows of the skip has another state
- * than one that does not, so states are compared only between members that know the same skips.
+ * Tracks the commands that each member has skipped (invariant I33). An operator skips a failing command by appending a skip entry, which names that command. After the skip entry, no member's state includes the command. Between the command and the skip entry, states can differ, because only some members know of the skip yet. States are therefore compared only between members that have skipped the same commands.
  */
 final class SkipChecks {
   private final Invariants invariants;
@@ -66,7 +64,7 @@ final class SkipChecks {
         () -> "it holds " + named + " after " + entry);
   }
 
-  /** Records a restored snapshot, which lacks the commands of all skip entries up to its index. */
+  /** Records a restored snapshot. Its state excludes every command whose skip entry is at or before the snapshot's index. */
   void restored(SimulatedMember node, long index) {
     Set<Long> without = new TreeSet<>();
     namedAt()
@@ -91,7 +89,7 @@ final class SkipChecks {
   }
 
   /**
-   * Returns whether a rollback is allowed, which it is only to undo a command that is now skipped.
+   * Returns whether the member may roll its state back. It may do so only to undo a skipped command.
    */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()

@@ -9,8 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks the entries that are sent to a witness: I35. A witness must not get ahead of all full
- * members' disks. After a crash it would refuse to vote for any of them, and it cannot lead itself.
+ * Checks that a witness receives only entries that some full member has on disk (invariant I35). Otherwise a crash could leave the witness with the longest log. It would then refuse to vote for any full member, and a witness cannot become the leader itself.
  */
 final class WitnessChecks {
   private final Invariants invariants;

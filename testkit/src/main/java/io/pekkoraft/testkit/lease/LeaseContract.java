@@ -69,8 +69,7 @@ public abstract class LeaseContract {
   }
 
   /**
-   * Waits until both sides are served, because a side that the previous test cut off needs time to
-   * recover.
+   * Waits until both sides can acquire a lease. A side needs time to recover if the previous test has cut it off.
    */
   @BeforeEach
   protected final void bothAreServed() {

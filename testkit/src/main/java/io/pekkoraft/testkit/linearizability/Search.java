@@ -136,7 +136,7 @@ final class Search<S, I, O> {
   /** Places the first fitting candidate after the given one, and returns it or {@link #NOBODY}. */
   private int place(int after) {
     int event = next[head];
-    // Skip the candidates already tried. Backtracking has relinked the last one in its place.
+    // Resume after the candidate that was tried last. Backtracking has put it back in the list.
     if (after != NOBODY && after < known) {
       event = next[2 * after];
     }
@@ -199,9 +199,7 @@ final class Search<S, I, O> {
   }
 
   /**
-   * After a failed search, returns the tick of the first return that no order gets past. The
-   * history before that tick is linearizable. The operations called before it are not, once all
-   * their results are known.
+   * After a failed search, returns the tick of the furthest return that the search has reached. The history up to just before that tick is linearizable. However, no order explains the final results of all operations that were called before that tick.
    */
   long blockedAt() {
     return blockedAt;

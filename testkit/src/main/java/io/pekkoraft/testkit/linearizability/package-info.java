@@ -1,5 +1,5 @@
 /**
- * Checks whether what the clients of a system saw was linearizable. A {@link
+ * Checks whether a system behaved linearizably, as seen by its clients. A {@link
  * io.pekkoraft.testkit.linearizability.History} records their requests and responses. A {@link
  * io.pekkoraft.testkit.linearizability.Specification} says what a single process without faults
  * would have answered. {@link io.pekkoraft.testkit.linearizability.LinearizabilityChecker} searches

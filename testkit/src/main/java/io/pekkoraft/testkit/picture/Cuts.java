@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.picture;
 
 import java.util.List;
 
-/** The links that are cut, as bands of a {@link Recording}: one for each pair of lanes. */
+/** Records network cuts in a {@link Recording}. Each cut between two members is drawn as a band that spans the time of the cut. */
 final class Cuts {
   /** Tells whether the link from one lane to another is cut. */
   @FunctionalInterface

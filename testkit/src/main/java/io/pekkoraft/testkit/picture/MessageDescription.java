@@ -9,8 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of message is shown in a picture: its label, its fields, and how each field is read
- * from a whole message or from the header that a flight recorder kept of it.
+ * Describes how one kind of message is shown in a picture: its label and its fields. Each field is read either from the whole message or, for a flight record, from the recorded header.
  */
 final class MessageDescription<M extends PeerMessage> {
   /** Reads a field from a whole message; null hides the field. */

@@ -46,7 +46,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how each protocol message appears in the pictures of both simulators and of incidents.
+ * Describes how each protocol message is drawn. The descriptions serve both simulated runs and flight records of real incidents.
  */
 @InternalApi
 public final class MessageDescriptions {

@@ -31,7 +31,7 @@ public final class Recording {
   public enum Sort {
     /** A message arrives. */
     MESSAGE,
-    /** A timer fires, or one of the participant's own helpers replies. */
+    /** A local event occurs, such as a timer or a reply from the participant's storage. */
     OWN,
     /** A write has become durable. */
     DISK,

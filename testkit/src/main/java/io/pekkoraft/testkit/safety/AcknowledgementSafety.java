@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the acknowledgements that followers send to their leaders: I13 and I14. */
+/** Checks the acknowledgements that followers send to their leaders (invariants I13 and I14). */
 public final class AcknowledgementSafety<M> {
   /** The number of appends remembered per follower, which is far more than can be in flight. */
   static final int REMEMBERED = 16_384;
@@ -80,7 +80,7 @@ public final class AcknowledgementSafety<M> {
    *
    * @param durable the follower's durable term and vote
    * @param disk the follower's durable log
-   * @param leaders the log of the leader of the message's term
+   * @param leaders the leader's log in the message's term
    */
   public void leaves(
       M follower, PeerMessage message, HardState durable, LogView disk, LogView leaders) {
@@ -122,7 +122,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** Checks that a reply acknowledges no more than its append. Unknown appends are ignored. */
+  /** Checks that a reply acknowledges no entry beyond the end of the append that it answers. Unknown appends are ignored. */
   public void accepted(M follower, AppendId append, long index) {
     Offer offer = offersOf(follower).byId.get(append);
     if (offer != null && index > offer.lastIndex()) {
@@ -133,7 +133,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** Checks that this leader sent the answered append. The caller must report every append. */
+  /** Checks that this leader really sent the append that a reply answers. Use this check only if every append is passed to {@link #offered}. */
   public void requireOffered(M follower, NodeId leader, AppendId append) {
     Offers own = offersOf(follower);
     Offer offer = own.byId.get(append);

@@ -8,9 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the outcomes that clients received with the actual effects: I17, I19, I20 and I22.
- * Commands are counted, so an observer that cannot tell two proposals apart may give them the same
- * key.
+ * Compares the outcomes that clients received with the actual effects (invariants I17, I19, I20 and I22).
+ * The caller identifies each command by a key. Several proposals may share a key, because this class counts the proposals and commits of each key.
  */
 public final class ClientSafety<K> {
   private static final String NO_EFFECT = "I19 what certainly failed has no effect";

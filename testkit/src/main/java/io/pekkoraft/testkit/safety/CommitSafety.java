@@ -5,7 +5,7 @@ import io.pekkoraft.log.NodeId;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks committed entries and the order in which they are applied: I4, I6, I7, I8, I16, I18. */
+/** Checks committed entries and the order in which they are applied (invariants I4, I6, I7, I8, I16, I18). */
 public final class CommitSafety<M> {
   private final Violations<M> violations;
 
@@ -13,7 +13,7 @@ public final class CommitSafety<M> {
     this.violations = violations;
   }
 
-  /** Checks that a leader has an entry that an earlier leader committed. */
+  /** Checks that a new leader's log contains the given entry, which was committed earlier. */
   public void leadsAfterCommit(M leader, LogView log, long index, long chainHash) {
     if (!log.has(index, chainHash)) {
       violations.report(
@@ -22,9 +22,9 @@ public final class CommitSafety<M> {
   }
 
   /**
-   * Checks that a leader has an entry that an earlier leader confirmed to a client.
+   * Checks that a new leader's log contains the given entry, which was acknowledged to a client earlier.
    *
-   * @param chainHash null if the observer does not know it
+   * @param chainHash the entry's chain hash, or null if the caller does not know it
    */
   public void leadsAfterAnswer(M leader, LogView log, long index, @Nullable Long chainHash) {
     if (!(chainHash == null ? log.holds(index) : log.has(index, chainHash))) {
@@ -81,7 +81,7 @@ public final class CommitSafety<M> {
   /**
    * Checks that a state machine applies entries in order.
    *
-   * @param commandsOnly whether the observer sees only commands, so that gaps are allowed
+   * @param commandsOnly whether the caller reports only commands and omits other entries, so that gaps are allowed
    */
   public void applies(M member, long previous, long index, boolean commandsOnly) {
     if (commandsOnly ? index <= previous : index != previous + 1) {

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks terms, votes and leaders: I1 and I9 to I12. */
+/** Checks terms, votes and leaders (invariants I1 and I9 to I12). */
 public final class ElectionSafety<M> {
   private final Violations<M> violations;
   private final Map<Long, NodeId> leaders = new HashMap<>();

@@ -4,7 +4,7 @@ import io.pekkoraft.state.RaftLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An observer's possibly partial view of a log, taken from memory, a disk or messages. */
+/** A possibly partial view of a log for the checks, taken from memory, a disk or messages. */
 public interface LogView {
   /** A log of which nothing is known. */
   LogView UNKNOWN = of(Map.of());

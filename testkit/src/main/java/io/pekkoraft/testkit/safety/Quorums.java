@@ -41,7 +41,7 @@ public final class Quorums {
 
   /**
    * Returns whether one configuration may follow the other. Every majority of the first must
-   * intersect every majority of the second (Raft 6).
+   * intersect every majority of the second (section 6 of the Raft paper).
    */
   public static boolean isStep(Configuration from, Configuration to) {
     boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));

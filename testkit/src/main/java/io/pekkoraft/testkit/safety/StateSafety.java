@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * Checks the states of state machines and their snapshots: I5 and I27. The first member that
+ * Checks the states of state machines and their snapshots (invariants I5 and I27). The first member that
  * applies an entry sets the expected result and state. The caller supplies the report, because only
  * the caller can describe the states.
  */

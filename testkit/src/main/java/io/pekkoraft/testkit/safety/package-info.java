@@ -1,10 +1,7 @@
 /**
- * The invariants that several observers check. Each is defined here once, with its name and its
- * condition. Three observers collect the evidence and pass it in: {@code invariant} from the memory
- * of the protocol simulator's members, {@code fullstack.check} from the disks and messages of whole
- * actor systems, and {@code incident} from flight records.
+ * The invariants that several packages check. Each is defined here once, with its name and its condition. Three packages supply the data. The package {@code invariant} reads the memory of simulated members, {@code fullstack.check} reads the disks and messages of whole actor systems, and {@code incident} reads flight records.
  *
- * <p>An invariant that only one observer can see is written in that observer's own checks.
+ * <p>An invariant that only one of those packages can check is defined in that package.
  */
 @InternalApi
 @NullMarked

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the step that injects a fabricated message. Omitted fields match the receiver's log. */
+/** Parses the step that injects a fabricated message. Omitted terms and log positions default to those of the receiver. */
 final class InjectVerb {
   private static final String OUTSIDER = "outsider";
 

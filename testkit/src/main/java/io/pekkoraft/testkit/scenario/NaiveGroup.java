@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Disables pre-vote or leader stickiness in a simulated group, so that scenarios can show why they
- * are needed. The production code is unchanged: this class fakes its incoming messages and its
- * clock.
+ * are needed. The production code is unchanged: this class only fakes the members' incoming messages and clocks.
  */
 final class NaiveGroup {
   private final Simulator simulation;

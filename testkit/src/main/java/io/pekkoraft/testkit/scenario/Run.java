@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a scenario, with its stage and the current values of its names. */
+/** One run of a scenario: the simulated group, and the current values of the scenario's variables. */
 final class Run {
   final Stage stage;
   final StageTrace trace;

@@ -75,7 +75,7 @@ public final class Scenario {
     return text;
   }
 
-  /** Returns the ids of the cases that the scenario covers, such as E02. */
+  /** Returns the test case ids on the scenario's {@code covers} lines, such as E02. */
   public List<String> covers() {
     return List.copyOf(setup.covers());
   }
@@ -207,7 +207,7 @@ public final class Scenario {
       }
       run.drainTrace().forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
     }
-    out.setLength(out.length() - 1); // the last line ends as it did
+    out.setLength(out.length() - 1); // remove the line break that the loop added at the end
     return new ScenarioResult(out.toString(), failure);
   }
 }

@@ -25,8 +25,7 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Runs a scenario and compares its trace. If the scenario asks for more seeds, those runs check
-   * only its expectations, and not the trace.
+   * Runs a scenario, and compares its trace with the one in the file. If the scenario has a {@code seeds} line, it is also run with that many seeds. In those runs all steps must pass, but the trace is not compared.
    *
    * @throws ScenarioSyntaxException if the file cannot be parsed
    * @throws AssertionError if a step fails or the trace differs

@@ -25,7 +25,7 @@ final class Setup {
     names.members(size);
   }
 
-  /** Returns the ids of the cases that the scenario covers. */
+  /** Returns the test case ids on the scenario's {@code covers} lines. */
   List<String> covers() {
     return covers;
   }

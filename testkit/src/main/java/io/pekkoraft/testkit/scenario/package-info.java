@@ -1,6 +1,5 @@
 /**
- * Runs scenarios, which are tests written as text: each line has one command, and the events that
- * it causes stand below it. {@code docs/scenarios.md} describes the language. Start with {@link
+ * Runs scenarios, which are tests written as text. Each line has one command, and is followed by the events that the command should cause. {@code docs/scenarios.md} describes the language. Start with {@link
  * io.pekkoraft.testkit.scenario.ScenarioTests}.
  */
 @NullMarked

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /** Every simulated command begins with the number of its operation, so that checks can find it. */
 public final class CommandNumbers {
-  /** The placeholder for a command that several operations may share. */
+  /** The number of a command that belongs to no single operation, and so is not tracked. */
   public static final long NONE = 0;
 
   private CommandNumbers() {}

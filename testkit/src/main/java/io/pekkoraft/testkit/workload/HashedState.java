@@ -16,8 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * The state for tests of Raft itself: a hash of all commands, which is cheap to compare.
- * Optionally, the commands are also applied to a coordination table.
+ * The state for tests of Raft itself. It is a {@link HashStateMachine}, so states are cheap to compare. Optionally, the commands are also applied to a coordination table, the state machine of leases.
  */
 public final class HashedState implements SimulatedState {
   private final HashStateMachine machine = new HashStateMachine();
@@ -137,7 +136,7 @@ public final class HashedState implements SimulatedState {
   }
 
   /**
-   * Returns pseudo-random padding that depends on the state, so that swapped parts are detected.
+   * Returns the padding for a snapshot. The bytes are pseudo-random and depend on the state, so that the content hash reveals a transfer that mixes up snapshot parts.
    */
   private byte[] ballast() {
     byte[] bytes = new byte[ballastBytes];

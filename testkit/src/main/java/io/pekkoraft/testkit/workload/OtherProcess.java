@@ -22,7 +22,7 @@ public final class OtherProcess {
 
   private OtherProcess() {}
 
-  /** Returns the result and the state after each command, alternating. */
+  /** Returns two elements per command: its result, and the state after it. */
   public static List<byte[]> run(Class<? extends StateMachine> type, List<byte[]> commands) {
     try {
       Path directory = Files.createTempDirectory("determinism");

@@ -1,5 +1,5 @@
 /**
- * The states that simulated members replicate: a hash of all commands, or an application's state
+ * The states that simulated members replicate: a running hash, or an application's state
  * machine. Start with {@link io.pekkoraft.testkit.workload.SimulatedState}.
  */
 @InternalApi

@@ -109,7 +109,7 @@ public final class ClientHistory {
     world.trace().mix(chain);
   }
 
-  /** A member has restored a snapshot of a state after {@code index}. */
+  /** Checks the state of a member that has restored the snapshot taken at {@code index}. */
   public void restored(Machine machine, long index, long chain) {
     if (index != 0) {
       states.snapshotState(

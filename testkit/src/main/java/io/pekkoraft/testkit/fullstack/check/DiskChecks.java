@@ -170,7 +170,7 @@ public final class DiskChecks {
     return lost.containsKey(name);
   }
 
-  /** Checks that a member that takes part in the group has not lost its log. */
+  /** Called when a member acts in the group. Checks that this member has not lost its log. */
   public void takesPart(Machine machine, Object how) {
     processes.takesPart(machine, lost.get(machine.name()), how);
   }
@@ -194,7 +194,7 @@ public final class DiskChecks {
     return committed.lastEntry();
   }
 
-  /** Checks that a commit index that a member reports is durable on a majority. */
+  /** Checks that the entry at a member's reported commit index is durable on a majority. */
   public void committed(Machine from, long index) {
     if (index == 0 || (!committed.isEmpty() && index <= committed.lastKey())) {
       return;
@@ -229,7 +229,7 @@ public final class DiskChecks {
     return holders;
   }
 
-  /** Also checks that the leader's own copy of the entry, if durable yet, is the committed one. */
+  /** Like {@link #committed(Machine, long)}. If the leader already has an entry at this index on its disk, also checks that it is the committed entry. */
   public void committedByLeader(Machine leader, long index) {
     if (index <= committedByLeader.getOrDefault(leader.name(), 0L)) {
       return;

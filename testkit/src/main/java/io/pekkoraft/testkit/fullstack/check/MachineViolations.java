@@ -4,7 +4,7 @@ import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import io.pekkoraft.testkit.safety.Violations;
 
-/** Passes the violations that the checks in {@code safety} find on a machine to its world. */
+/** Reports each violation to the simulated world, with the name of the machine on which it occurred. */
 record MachineViolations(VirtualWorld world) implements Violations<Machine> {
   @Override
   public void report(Machine machine, String invariant, String what) {

@@ -1,6 +1,5 @@
 /**
- * The members of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}, with wrappers that
- * report their requests and their state machines to the checks.
+ * The members of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}, and wrappers that report client requests and applied commands to the checks.
  */
 @InternalApi
 @NullMarked

@@ -74,7 +74,7 @@ final class RemoteRef extends InternalActorRef {
     return false;
   }
 
-  // Only a supervisor may do the following, and that is always on the actor's own machine.
+  // These methods do nothing: only a supervisor calls them, and a supervisor is never remote.
 
   @Override
   public void start() {}

@@ -43,8 +43,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   }
 
   /**
-   * The event stream has an actor that watches its subscribers. The log level decides whether the
-   * loggers are among them, so that actor runs with the loggers. Pekko has no setting for this.
+   * Moves Pekko's event stream unsubscriber to the logging dispatcher, for which Pekko has no setting. That actor watches all subscribers, including the loggers, so its work depends on the logging level. On a normal dispatcher, the logging level would therefore change the run.
    */
   @Override
   public InternalActorRef actorOf(

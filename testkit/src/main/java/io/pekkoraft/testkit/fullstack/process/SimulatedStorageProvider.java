@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Opens directories on the disk of the simulated machine whose code asks for them. */
+/** Opens directories on the disk of the simulated machine that runs the calling code. */
 @InternalApi
 public final class SimulatedStorageProvider implements StorageProvider {
   @Override

@@ -1,6 +1,5 @@
 /**
- * One simulated process, and the replacements for Pekko's dispatchers, scheduler, remoting and file
- * access with which its actor system runs on virtual time. Start with {@link
+ * Runs one simulated process on virtual time, by replacing the dispatchers, scheduler, remoting and file access of its actor system. Start with {@link
  * io.pekkoraft.testkit.fullstack.process.MachineBoot}.
  */
 @InternalApi

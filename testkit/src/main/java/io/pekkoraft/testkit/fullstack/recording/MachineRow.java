@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A machine's lane in a picture: the member that it shows, open requests, and singletons. */
+/** The data for one machine's lane (timeline) in a picture: its member, its pending requests and its singleton instances. */
 final class MachineRow {
   /** A singleton's instance. */
   record Instance(String singleton, long token) {

@@ -92,7 +92,7 @@ public final class ObservedMember implements NodeObserver {
     return !awaited.remove(message);
   }
 
-  /** Returns the observer of the world's listener, which may have been replaced. */
+  /** Returns this member's observer, and gets a new one if the world's listener has changed. */
   private NodeObserver currentObserver() {
     WorldListener present = boot.machine().world().listener();
     if (present != lastListener) {

@@ -26,12 +26,9 @@ import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the full-stack simulator. All activity on a machine at one instant is one step,
- * unless several messages arrive then. An actor handles a message in the step in which it arrived,
- * or later in a step of its own.
+ * Records a run of the full-stack simulator for a picture, in which each machine has a lane. All activity on a machine at one instant is one step, except that each arriving message begins a new step. If an actor handles a message at a later instant, the handling is a separate step.
  *
- * <p>Each lane shows the machine's member of the first group that started. Members of other groups
- * appear in the text of the steps only.
+ * <p>A machine may run members of several groups, but its lane shows only the state of the group that started first. Other groups appear only in the text of the steps.
  */
 public final class WorldRecorder extends RunRecorder implements WorldListener {
   private static final String OWN = "goes on: a timer, or something that has ended";

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param founded whether a log exists at all
  * @param entries the entries by index
  * @param snapshot the newest snapshot, or null
- * @param state the mark in the snapshot's file, or null if there is no such file
- * @param truncations the truncations by batches that did not change the term
+ * @param state identifies the state in the snapshot's file; null if there is no such file
+ * @param truncations the log truncations, except those in batches that also changed the term
  * @param holes descriptions of the entries that do not follow their predecessors
  */
 public record DurableLog(
@@ -163,8 +163,7 @@ public record DurableLog(
     }
 
     /**
-     * A batch that begins a term is left out: it may combine the appends of several leaders, and so
-     * put back the entry that it removes.
+     * Records a truncation, unless the batch also changes the term. Such a batch may combine appends from several leaders. It can therefore remove an entry and add the same entry again, which would look like a needless truncation.
      */
     private void noteTruncation(LogBatch batch) {
       LogEntry old = entries.get(batch.truncateFrom());
@@ -224,7 +223,7 @@ public record DurableLog(
       }
     }
 
-    /** Reads the mark that {@link CheckedStateMachine} writes, which follows any sessions. */
+    /** Reads the index and hash that {@link CheckedStateMachine} writes into a snapshot. They come after the session data, if there is any. */
     private static StateMark mark(Storage snapshots, String name) throws IOException {
       try (StorageFile file = snapshots.openForReading(name)) {
         byte[] bytes = new byte[(int) file.size()];
