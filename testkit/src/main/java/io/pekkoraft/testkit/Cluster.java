@@ -355,7 +355,7 @@ public final class Cluster extends MessagesInHand {
     Object there =
         state instanceof ApplicationState application
             ? application.machine().getClass().getName()
-            : "none of an application";
+            : "only the test kit's built-in state";
     throw new IllegalStateException(name + " has no " + type.getName() + ", but " + there);
   }
 

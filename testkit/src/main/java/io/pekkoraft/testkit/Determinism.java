@@ -188,7 +188,7 @@ public final class Determinism {
     int last = commands.size() - 1;
     assertSame(
         last,
-        "the state of one that wrote no snapshot before",
+        "the state of an instance that wrote no snapshot before",
         states.get(last),
         state(machine, last));
     for (int i = 0; i <= last; i++) {
@@ -242,7 +242,7 @@ public final class Determinism {
       boolean isLast = i == commands.size() - 1;
       if (captured != null && (i == at + step || isLast)) {
         assertSame(
-            at, "what was captured there, written later,", states.get(at), written(captured, at));
+            at, "the captured state, when written later,", states.get(at), written(captured, at));
         captured = null;
       }
       if (captured == null && !isLast) {

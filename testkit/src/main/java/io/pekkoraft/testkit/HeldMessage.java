@@ -54,7 +54,7 @@ public final class HeldMessage<M extends PeerMessage> {
    */
   public void release() {
     if (simulation.network().release(this::isThis, 1) == 0) {
-      throw new IllegalStateException("it was released or discarded before: " + this);
+      throw new IllegalStateException("the message was released or discarded before: " + this);
     }
     simulation.elapse(Duration.ZERO);
   }
@@ -76,7 +76,7 @@ public final class HeldMessage<M extends PeerMessage> {
    */
   public void discard() {
     if (!simulation.network().held().removeIf(this::isThis)) {
-      throw new IllegalStateException("it was released or discarded before: " + this);
+      throw new IllegalStateException("the message was released or discarded before: " + this);
     }
   }
 

@@ -96,7 +96,7 @@ public final class NodeUnderTest {
    */
   public static NodeUnderTest of(NodeSettings settings, RandomGenerator random, String... members) {
     if (!List.of(members).contains(ITSELF.value())) {
-      throw new IllegalArgumentException("this is node a, but the members are " + List.of(members));
+      throw new IllegalArgumentException("the members must include 'a': " + List.of(members));
     }
     return new NodeUnderTest(settings, random, members);
   }
@@ -108,7 +108,7 @@ public final class NodeUnderTest {
    */
   public NodeUnderTest put(LogBatch batch) {
     if (runtime != null) {
-      throw new IllegalStateException("a is running: use persist() to make its writes durable");
+      throw new IllegalStateException("the member is running: use persist() instead of put()");
     }
     disk.add(batch);
     return this;
@@ -120,7 +120,7 @@ public final class NodeUnderTest {
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
-      throw new IllegalStateException("a runs already");
+      throw new IllegalStateException("member a runs already");
     }
     bootId++;
     Subsystems fresh =
@@ -151,7 +151,7 @@ public final class NodeUnderTest {
   private Subsystems running() {
     Subsystems present = runtime;
     if (present == null) {
-      throw new IllegalStateException("a does not run: recover() starts it");
+      throw new IllegalStateException("member a does not run: recover() starts it");
     }
     return present;
   }

@@ -83,7 +83,7 @@ public final class Requests {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted", e);
     } catch (TimeoutException e) {
-      throw new AssertionError("a task that is done has its result", e);
+      throw new AssertionError("a completed task has no result", e);
     } catch (ExecutionException e) {
       throw failed(e.getCause());
     } finally {

@@ -164,7 +164,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
 
   @Override
   public void deliver(String from, ByteBuffer message) {
-    throw new IllegalStateException("messages do not come as bytes here");
+    throw new IllegalStateException("the simulated transport delivers objects, not bytes");
   }
 
   /** Simulates the lookup of a peer's address through Artery, which fails if the link is cut. */

@@ -25,7 +25,7 @@ public final class WrittenLogs {
 
   private static SimulatedDisk diskOf(SimulatedMember down) {
     if (down.isRunning()) {
-      throw new IllegalStateException(down.id() + " runs: its disk can be written when it is down");
+      throw new IllegalStateException(down.id() + " runs: crash it before writing its disk");
     }
     return down.disk();
   }
@@ -84,7 +84,7 @@ public final class WrittenLogs {
     HardState before = disk.hardState();
     if (term < before.term()) {
       throw new IllegalArgumentException(
-          "terms never fall: %s has seen term %d, not %d"
+          "terms never fall: %s has seen term %d, and cannot go back to term %d"
               .formatted(node.id(), before.term(), term));
     }
     HardState after = before.inTerm(term);

@@ -56,6 +56,6 @@ final class CatchingUp {
             still < ELECTION_TIMEOUTS * simulation.electionTimeoutNanos(),
             "L6 a follower that lags gets on",
             node,
-            () -> "the same for " + still / 1_000_000 + " ms, of " + commit);
+            () -> "no progress for " + still / 1_000_000 + " ms; the commit index is " + commit);
   }
 }

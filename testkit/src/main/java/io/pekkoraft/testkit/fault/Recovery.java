@@ -53,7 +53,7 @@ public final class Recovery {
     if (grown > 3) {
       throw simulation
           .invariants()
-          .violation("L4 few terms are needed", "from term " + termBefore + " by " + grown);
+          .violation("L4 few terms are needed", "term " + termBefore + " grew by " + grown);
     }
     must("L5 no client waits beyond its deadline", Duration.ofSeconds(5), this::allAnswered);
   }

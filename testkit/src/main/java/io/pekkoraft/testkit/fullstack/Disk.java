@@ -210,7 +210,7 @@ public final class Disk {
   private void notInUse() {
     if (machine.isRunning()) {
       throw new IllegalStateException(
-          machine.name() + " runs: its files can be changed when its process is gone");
+          machine.name() + " runs: end its process before changing its files");
     }
   }
 

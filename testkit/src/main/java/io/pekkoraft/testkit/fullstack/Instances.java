@@ -123,7 +123,7 @@ public final class Instances {
     if (owner != null && owner != instance.boot) {
       instance
           .world()
-          .violation(INVARIANT, name + ": token " + token + " is that of two processes");
+          .violation(INVARIANT, name + ": token " + token + " is held by two processes");
     }
     acts(instance);
     return instance;

@@ -290,7 +290,7 @@ public final class VirtualWorld {
     checks.add(
         () -> {
           if (!holds.getAsBoolean()) {
-            violation(invariant, "not so any more");
+            violation(invariant, "the condition is no longer true");
           }
         });
   }

@@ -158,7 +158,7 @@ public final class AutopilotChecks {
                         || (before.isVoter(member.id()) && !wanted.isVoter(member.id())))
             .toList();
     if (gone.size() != 1) {
-      return gone + " go at once";
+      return gone + " are removed or demoted in one change";
     }
     NodeId id = gone.get(0).id();
     boolean removed = wanted.member(id) == null;
@@ -170,7 +170,7 @@ public final class AutopilotChecks {
     int least =
         removed ? Math.min(before.voters().size(), settings.voters()) : before.voters().size();
     if (wanted.voters().size() < least) {
-      return "fewer vote than " + least;
+      return "the number of voters falls below " + least;
     }
     return faultOfVoters(leader, before, wanted);
   }
@@ -186,14 +186,14 @@ public final class AutopilotChecks {
     int step = wanted.voters().size() - before.voters().size();
     return step == Integer.signum(settings.voters() - before.voters().size())
         ? faultOfVoters(leader, before, wanted)
-        : "this is no single step towards " + settings.voters() + " voters";
+        : "this is not a single step towards " + settings.voters() + " voters";
   }
 
   private @Nullable String faultOfVoters(
       SimulatedMember leader, Configuration before, Configuration wanted) {
     for (Member voter : wanted.voters()) {
       if (!before.isVoter(voter.id()) && !answers(leader, voter.id())) {
-        return voter.id() + " is to vote, and does not answer";
+        return voter.id() + " would become a voter, but does not answer";
       }
     }
     return Quorums.isMajority(before, voter -> answers(leader, voter))
@@ -251,6 +251,6 @@ public final class AutopilotChecks {
                 + 2 * leader.settings().heartbeatInterval().toNanos());
     return steady * TOLERANCE >= least
         ? null
-        : " was there for " + steady / 1_000_000 + " ms, of " + least / 1_000_000;
+        : " was reachable for " + steady / 1_000_000 + " ms, but needs " + least / 1_000_000;
   }
 }

@@ -28,7 +28,7 @@ public final class VersionChecks {
             member.witness() || simulation.workload().hasKnown(member.id(), raise.version()),
             "I39 a version is in force once all members have known it",
             node,
-            () -> raise + " at " + entry + ", and " + member.id());
+            () -> raise + " at " + entry + " was never supported by " + member.id());
       }
     }
   }

@@ -128,7 +128,7 @@ class ClusterExtension
 
   private Run start(ExtensionContext context) {
     if (kit == null) {
-      throw new IllegalStateException("supportsParameter said no");
+      throw new IllegalStateException("this extension has no kit to start a cluster with");
     }
     SeededKit seeded = kit.apply(context.getRequiredTestInstance());
     FailureReport report = new FailureReport(seeded.seed(), context);

@@ -36,7 +36,7 @@ final class DeclaredKit {
           RaftTestKit.class,
           SeededKit.OfRaft::new,
           testClass,
-          "a @RaftTest names its stateMachine, or its class has");
+          "unless a @RaftTest names its stateMachine, its class must have");
     }
     RaftTestKit kit =
         RaftTestKit.of(() -> newInstance(test.stateMachine())).members(test.members());
@@ -49,7 +49,7 @@ final class DeclaredKit {
         ApplicationTestKit.class,
         SeededKit.OfApplication::new,
         testClass,
-        "the class of an @ApplicationTest has");
+        "the class of an @ApplicationTest must have");
   }
 
   private static <K> Function<Object, SeededKit> field(

@@ -70,14 +70,14 @@ public final class History<I, O> {
      */
     public void unknown() {
       if (operation.outcome() != Outcome.UNKNOWN) {
-        throw new IllegalStateException("has ended already: " + operation);
+        throw new IllegalStateException("the operation has ended already: " + operation);
       }
     }
 
     private synchronized void end(Outcome outcome, @Nullable O output) {
       ClientOperation<I, O> open = operation;
       if (open.outcome() != Outcome.UNKNOWN) {
-        throw new IllegalStateException("has ended already: " + open);
+        throw new IllegalStateException("the operation has ended already: " + open);
       }
       operation =
           new ClientOperation<>(

@@ -106,7 +106,7 @@ final class ClientVerbs {
     Words at = words.copy();
     int bytes = (int) words.number("how many bytes");
     if (bytes < Long.BYTES) {
-      throw at.error("8 bytes or more: so many has the number of a command");
+      throw at.error("8 bytes or more, because each command begins with an 8-byte number");
     }
     words.expect("bytes");
     return bytes;

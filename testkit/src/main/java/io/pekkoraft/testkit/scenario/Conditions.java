@@ -88,7 +88,7 @@ final class Conditions {
 
   static String outcome(Words words, List<String> known) {
     if (!known.contains(words.peek())) {
-      throw words.error("how it ended, one of " + known);
+      throw words.error("an outcome, one of " + known);
     }
     return words.word("an outcome");
   }

@@ -174,7 +174,7 @@ final class FaultVerbs {
     words.expect("fail", "next", "write", "of");
     Function<Run, String> member = members.one(words);
     if (!words.nextIs("stored") && !words.nextIs("lost")) {
-      throw words.error("'stored' or 'lost': what is on the disk then");
+      throw words.error("'stored' or 'lost', to say whether the write reaches the disk");
     }
     boolean stored = words.skip("stored");
     words.skip("lost");

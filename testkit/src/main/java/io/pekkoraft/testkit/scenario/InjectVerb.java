@@ -50,7 +50,7 @@ final class InjectVerb {
     Class<?> kind = MessagePattern.kind(words);
     List<String> fields = FIELDS.get(kind);
     if (fields == null) {
-      throw words.error("before it a message of the protocol, not of clients");
+      throw words.error("an election or replication message as the previous word");
     }
     words.expect("from");
     Function<Run, String> from = words.skip(OUTSIDER) ? run -> OUTSIDER : members.one(words);

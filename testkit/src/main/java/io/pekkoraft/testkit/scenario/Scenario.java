@@ -102,7 +102,7 @@ public final class Scenario {
       } else if (words.skip("repeat")) {
         begun = true;
         if (blocks.size() == MAX_DEPTH) {
-          throw words.error("at most " + MAX_DEPTH + " repeats in one another");
+          throw words.error("at most " + MAX_DEPTH + " nested repeats");
         }
         times.push(words.number("how many times"));
         words.expectEnd();

@@ -83,7 +83,7 @@ public final class ScenarioRunner {
                 + other
                 + "\n(-D"
                 + PROPERTY
-                + "=write writes it again)\n"
+                + "=write updates the file)\n"
                 + happened);
       }
     }

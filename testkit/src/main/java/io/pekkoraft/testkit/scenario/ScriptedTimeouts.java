@@ -30,6 +30,6 @@ final class ScriptedTimeouts implements RandomGenerator {
 
   @Override
   public long nextLong() {
-    throw new UnsupportedOperationException("a node draws election timeouts only");
+    throw new UnsupportedOperationException("this generator supplies only election timeouts");
   }
 }

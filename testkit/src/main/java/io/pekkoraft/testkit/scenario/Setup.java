@@ -97,7 +97,7 @@ final class Setup {
   private void readCovers(Words words) {
     words.skip("covers");
     do {
-      covers.add(words.word("the id of what is shown, such as E02 or ET-3"));
+      covers.add(words.word("a test case id, such as E02 or ET-3"));
     } while (words.skip(","));
   }
 

@@ -82,7 +82,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   private MachineRow lane(Machine machine) {
     MachineRow lane = lanes.get(machine.name());
     if (lane == null) {
-      throw new IllegalStateException("not of this world: " + machine);
+      throw new IllegalStateException("the machine belongs to another world: " + machine);
     }
     return lane;
   }

@@ -190,7 +190,7 @@ public record DurableLog(
 
     private void checkNext(LogEntry entry, LogPosition before, long hash) {
       if (entry.index() != before.index() + 1 || entry.previousHash() != hash) {
-        holes.add(entry + " stands behind " + before);
+        holes.add(entry + " does not continue the log after " + before);
       }
     }
 
