@@ -96,7 +96,7 @@ public final class JournalMigration {
     return this;
   }
 
-  /** Lets an import go on if the source has nothing for some listed ids. The report names them. */
+  /** Lets an import continue if the source has no data for some listed ids. The report names those ids. */
   public JournalMigration allowMissingIds() {
     this.allowsMissingIds = true;
     return this;
@@ -131,9 +131,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into an unused replicated journal, and compares the two. Once something is
-   * copied, the journal refuses the application until a call has succeeded. After a failure, call
-   * this method again.
+   * Copies everything into an unused replicated journal, and compares the copy with the source. Once copying has begun, the journal rejects the application's requests until an import succeeds. After a failure, call this method again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the import is refused, fails or finds a
    *     difference
@@ -145,7 +143,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into empty plug-ins, and compares the two. The replicated journal refuses
+   * Copies everything into empty plug-ins, and compares the copy with the source. The replicated journal refuses
    * writes from then on, until {@link #unlock}. After a failure, call this method again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the export is refused, fails or finds a

@@ -91,7 +91,7 @@ public final class JournalPlacement {
                     progress == null ? 0 : progress.snapshotBytes()));
   }
 
-  /** Returns whether no move is under way or due. No retired node has a replica then. */
+  /** Returns whether no move is under way or needed. If so, retired nodes hold no replicas. */
   public boolean isSettled() {
     return PlacementRule.isSettled(table, partitions);
   }

@@ -29,8 +29,7 @@ public final class JournalQueryException extends RuntimeException {
     /** A serializer or an event adapter cannot read a stored value. The cause is what it threw. */
     UNREADABLE_VALUE,
     /**
-     * The group did not answer a single read in time, or cannot understand the query. A stream does
-     * not fail for lack of an answer, but waits.
+     * A request for a single value timed out, or the group cannot understand the query. Streams do not time out: they wait for the group.
      */
     UNAVAILABLE,
     /** The journal was closed, because the actor system is terminating. */

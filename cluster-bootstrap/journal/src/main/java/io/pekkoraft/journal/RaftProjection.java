@@ -109,7 +109,7 @@ public final class RaftProjection<O, E> {
   }
 
   /**
-   * Stores an offset, after which the projection continues at its next start. Stop the projection
+   * Stores an offset. At its next start, the projection continues after that offset. Stop the projection
    * first: a running one notices the change only when it next tries to store its own offset.
    */
   public CompletionStage<Done> updateOffset(ActorSystem<?> system, O offset) {

@@ -98,7 +98,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void a_restarted_member_with_join_on_waits_its_turn_if_the_group_has_several_founders() {
+  void a_restart_with_join_enabled_is_rate_limited_if_the_group_has_several_founders() {
     try (ApplicationCluster cluster =
         kit(system -> {}).config("pekko-raft.node.join = true").start()) {
       cluster.names().forEach(process -> start(cluster, process, group("g")));

@@ -174,8 +174,7 @@ public final class JournalAdmin {
    * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
    * its handler has stopped.
    *
-   * <p>If the handler is still working at the timeout, or no node that answers runs the projection,
-   * the pause is stored but the stage fails. The call can be repeated.
+   * <p>The pause is stored but the stage fails in two cases: the handler is still working at the timeout, or the projection is not running on any reachable node. The call can be repeated.
    */
   public CompletionStage<Done> pause(String name, String key) {
     return control(OperatorJob.PAUSE.request(), name, key);
@@ -190,7 +189,7 @@ public final class JournalAdmin {
    * Lets a projection continue after the event at which it is stuck.
    *
    * @param offset the {@link FailingEvent#offset}. The call fails unless the projection is stuck
-   *     there, so a repetition skips no second event
+   *     there, so repeating the call cannot skip a second event
    */
   public CompletionStage<Done> skip(String name, String key, String offset) {
     return control(OperatorJob.SKIP.request().with("offset", offset), name, key);
@@ -221,8 +220,7 @@ public final class JournalAdmin {
    * bytes have left the stores and logs of all members. Stop the entities first. It also works in a
    * full journal, and can be repeated.
    *
-   * @param wait replaces the timeout. Each member rewrites the whole store of each partition that
-   *     is concerned, so allow enough time, and pass many ids at once
+   * @param wait the timeout for this call. Each member rewrites the whole store of each affected partition, so allow enough time, and pass many ids at once
    * @return a result once the data is deleted. Check {@link Erasure#isComplete} and {@link
    *     Erasure#unknownIds}
    */

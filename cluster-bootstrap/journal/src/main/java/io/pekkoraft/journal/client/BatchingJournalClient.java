@@ -67,7 +67,8 @@ public final class BatchingJournalClient implements JournalClient {
     this.link = new GroupLink(group, time, ClientScheduler.of(system), settings.timeout(), seen);
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
-    // The watch has its own reader, so that its timeouts in an idle journal are not counted.
+    // The watch times out regularly in an idle journal. It has its own reader, so that
+    // failures() does not count those timeouts.
     this.news = new TopicWatch(link, new PageReader(link));
     this.closes = new CloseSender(link, sender);
   }

@@ -86,8 +86,7 @@ final class ChangeSender {
 
   /**
    * Submits a change that is fenced only by its sequence number or revision. These numbers can
-   * repeat after a restore, so the change then fails unless this process has read or written the id
-   * in the current epoch.
+   * repeat after a restore. So after a restore, the change fails unless this process has read or written the id in the new epoch.
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
@@ -189,7 +188,8 @@ final class ChangeSender {
           "Snapshots of %d bytes are waiting in this process. Try again later."
               .formatted(queue.snapshotBytes()));
     }
-    // Snapshots get the lower limit, because only a failed event write stops the entity.
+    // Snapshots are rejected first: a failed event write stops the entity, but a failed snapshot
+    // does not.
     boolean isSnapshot = change.kind == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
     // A Close is exempt from the limit: queries wait for it, and only one is pending at a time.
@@ -247,8 +247,7 @@ final class ChangeSender {
 
   /**
    * Returns whether to prepend a {@code Close} that advances the partition to the {@link
-   * SeenClock}. Lock changes get none, because no clock may advance until an import has locked all
-   * partitions.
+   * SeenClock}. A command that changes the migration lock gets no {@code Close}, because no clock may advance until an import has locked all partitions.
    */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
@@ -390,7 +389,7 @@ final class ChangeSender {
     }
     if (goesOn) {
       link.after(TICK, this::tick, this::close);
-      send(); // a burst does not end while the application's serializer blocks its thread
+      send(); // in case a burst cannot end because the application's serializer is blocking
     }
     completions.forEach(Runnable::run);
   }

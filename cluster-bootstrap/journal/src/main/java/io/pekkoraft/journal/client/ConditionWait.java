@@ -28,7 +28,7 @@ public final class ConditionWait {
   }
 
   /**
-   * Waits until the keys of deleted events are removed. A large deletion is confirmed before that.
+   * Waits until the keys of deleted events are removed from the store. A large deletion is acknowledged first, and its keys are removed in the background.
    */
   public static CompletionStage<Boolean> forRemovals(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class GroupEpoch {
   /**
-   * The maximum size of {@link #known}. An evicted entity fails at its next write, and recovers.
+   * The maximum size of {@link #known}. If an id is evicted, its next write fails, and the entity has to recover again.
    */
   private static final int MAX_KNOWN = 100_000;
 

@@ -32,7 +32,7 @@ import java.util.function.Function;
  * <p>For one persistence id, the calls of {@link #open}, {@link #write} and {@link #deleteTo} take
  * effect in the order in which they were made, each in a round trip of its own. The same holds
  * among the changes of snapshots, and among the changes of durable state. {@link #loadSnapshot} and
- * {@link #getState} wait for the earlier changes of what they read.
+ * {@link #getState} wait for the id's pending snapshot changes and state changes, respectively.
  *
  * <p>Once the client has seen the epoch change, it can change the snapshots of an id or delete its
  * events only after it has opened or written that id again.
@@ -99,8 +99,7 @@ public interface JournalClient extends AutoCloseable {
   /**
    * Stores a durable state.
    *
-   * @param revision the stored revision plus one. An id without a state takes any positive one,
-   *     unless the client has seen the epoch change
+   * @param revision the stored revision plus one. If the id has no state, any positive revision is accepted; but only 1 once the client has seen the epoch change
    * @param tag the tag, or an empty string
    */
   CompletionStage<Void> upsertState(
@@ -127,8 +126,7 @@ public interface JournalClient extends AutoCloseable {
       StampSelection selection, long after, long upTo, int max, ReadConsistency consistency);
 
   /**
-   * Returns a consistency that includes everything which this client has written, opened or read so
-   * far. It needs no leader. Ask for it again before each read.
+   * Returns a read consistency under which a read sees everything that this client has written, opened or read so far. Such a read needs no leader. Call this method again before each read.
    */
   ReadConsistency seenSoFar();
 

@@ -181,7 +181,7 @@ public final class JournalGroup implements SystemService {
   }
 
   /**
-   * Without placement, this omits unready local members, which the general health check reports.
+   * Returns the journal's health. If every member stores every partition, a local member that is not ready is ignored here, because the general health check reports it.
    */
   @Override
   public CompletionStage<RaftHealth> health() {
@@ -279,11 +279,11 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    ? readiness.ofPartitions(true) // a resumed import must not wait for itself
+                    ? readiness.ofPartitions(true) // ignores the lock, so that an import can resume
                     : CompletableFuture.completedFuture(own));
   }
 
-  /** Purges one partition after the other, because each needs room for copies of some files. */
+  /** Purges the partitions one at a time, because each purge needs disk space for the files that it rewrites. */
   public CompletionStage<Done> purge(Duration timeout) {
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();

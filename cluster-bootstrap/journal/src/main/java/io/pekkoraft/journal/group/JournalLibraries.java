@@ -31,7 +31,7 @@ final class JournalLibraries {
   private JournalLibraries() {}
 
   /**
-   * @throws OperatorException if this process needs RocksDB, and that is missing or too old
+   * @throws OperatorException if this process needs RocksDB, and the library is missing or too old
    */
   static void check(boolean needsRocksDb, ClassLoader loader) {
     if (needsRocksDb) {

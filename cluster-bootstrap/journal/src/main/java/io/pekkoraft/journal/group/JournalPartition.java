@@ -113,7 +113,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return false;
   }
 
-  /** The other members need this one, whether or not this process ever runs an entity. */
+  /** The local member starts even if this process runs no entity, because the group needs it for a majority. */
   @Override
   public boolean startsAtOnce() {
     return true;
@@ -149,7 +149,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
             });
   }
 
-  /** Entities go on writing until the members stop, since Sharding hands them over later. */
+  /** Does nothing. Entities must still be able to write, because Cluster Sharding hands them over later in the shutdown. */
   @Override
   public CompletionStage<Done> leave(Duration timeout) {
     return CompletableFuture.completedFuture(Done.done());
@@ -262,7 +262,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
               name,
               here.list().ids().size() == 1,
               new PageQuery.LastStamp().encode(),
-              // A replay reads page after page, so one member that is behind would delay it.
+              // Read at the leader, because a lagging member would delay each page of a replay.
               epochs -> context.findMembers(name, WeakReads.AT_LEADER, epochs),
               ClientScheduler.of(here.system()));
       DataDirectory data = groups.data();

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>No partition is locked by an import.
  * </ul>
  *
- * <p>A client that waits for its formation stays alive, because after a restart it could adopt the
- * empty journal of members that run without their volumes.
+ * <p>A process without a member stays alive, though not ready, while it cannot find the journal that it has been using. If the members were started without their volumes, they have formed a new, empty journal, and a restart could make this process adopt it.
  */
 final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();
@@ -41,7 +40,7 @@ final class JournalReadiness {
   private final List<JournalPartition> partitions;
   private final @Nullable PlacementGroup placement;
 
-  /** The last known lock mode of each partition, kept because a busy member may miss a check. */
+  /** The last known migration lock mode of each partition. It is cached because a busy member may not answer a check in time. */
   private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
 
   /**

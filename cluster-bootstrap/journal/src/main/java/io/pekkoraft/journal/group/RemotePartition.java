@@ -49,7 +49,7 @@ final class RemotePartition {
   }
 
   /**
-   * Checks the health with a linearizable read, which needs a leader and a majority as entities do.
+   * Checks the health with a linearizable read. Like an entity's requests, it needs a leader and a majority.
    */
   CompletionStage<RaftHealth> health() {
     return group

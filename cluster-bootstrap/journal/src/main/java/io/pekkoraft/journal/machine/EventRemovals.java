@@ -72,7 +72,7 @@ final class EventRemovals {
       byte[] key = first.get(0).getKey();
       Removal removal = first.get(0).getValue();
       long reached = remove(StoreKeys.nameOf(key), removal.after, removal.upTo, budget);
-      budget.spend(16); // the search has to pass the keys of the finished removals
+      budget.spend(16); // the scan has to skip the tombstones of finished removals
       if (reached < removal.upTo) {
         store.put(key, new Removal(reached, removal.upTo).encode());
       } else {

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalChanges {
   /**
-   * The minimum clock jump after a restore. One wrong clock cannot have pushed the lost stamps this
-   * far ahead.
+   * The minimum distance by which the clock jumps ahead after a restore, so that it passes the stamps of lost events. A single node with a wrong clock cannot have moved those stamps this far ahead.
    */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 
@@ -96,7 +95,8 @@ final class JournalChanges {
     }
     if (gaps.isOpen() && now != 0) {
       counters.jump(reports.timeForGap(batch), JUMP_MICROS);
-      // The lost stamps may have followed the clock of another partition.
+      // Another partition's clock may have advanced this one before the restore, so the gap must
+      // extend to that clock too.
       if (!batch.operations().isEmpty()
           && batch.operations().get(0) instanceof JournalOperation.Close close) {
         counters.close(close.micros());
@@ -155,7 +155,8 @@ final class JournalChanges {
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
     long before = counters.micros;
-    // An import that began in version 1 gets no gap, which would cover its earlier items.
+    // Record an offset gap only before the first imported item. If the import began in version 1,
+    // a gap would wrongly include the items that are already stored.
     Optional<OffsetGap.Cause> first =
         MigrationWrites.newOffsetsOf(operation)
             .filter(cause -> isVersion2 && !gaps.has(cause) && !migration.hasItems(cause));

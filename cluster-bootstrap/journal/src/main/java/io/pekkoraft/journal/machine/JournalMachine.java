@@ -157,8 +157,8 @@ public final class JournalMachine
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
-    // Skipping a poisoned command can lose the timer, so voter reports restart it. If every
-    // command restarted it, the timer would never fire in a busy journal.
+    // Voter reports restart the timer, which can be lost when an operator skips a failing command.
+    // If every command restarted it, the timer would never fire in a busy journal.
     boolean startsTimer =
         changes.removals.isEmpty()
             || batch.operations().stream().anyMatch(JournalOperation.Report.class::isInstance);
@@ -234,8 +234,7 @@ public final class JournalMachine
   }
 
   /**
-   * Hashes the counters, to detect a member whose stamps diverge. Not all results contain the
-   * clock.
+   * Hashes the clock and the counters, to detect a member whose clock diverges. Comparing results is not enough, because not all results contain the clock.
    */
   @Override
   public long hashOfState() {

@@ -59,9 +59,9 @@ final class VoterReports {
     long[] times = latest.stream().mapToLong(Report::micros).sorted().toArray();
     long withRoom = latest.stream().filter(report -> !report.isDiskLow()).count();
     epoch = last.epoch();
-    // With two reports, use the earlier time, because the journal's clock can never go back.
-    // Use the later time if only two voters have a store: one of them can continue with a
-    // witness, and the other's report is then stale.
+    // If only two voters have reported, use the earlier time, because the journal's clock can
+    // never go back. The exception is a group in which only two voters have a store. One of them
+    // can continue with a witness while the other's report grows stale, so use the later time.
     int median = times.length == 2 && last.voters() > 2 ? 0 : times.length / 2;
     latestMicros = times[median] + JournalLimits.LEAD_MICROS;
     latestForGapMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;

@@ -115,8 +115,7 @@ final class Import {
   }
 
   /**
-   * Unlocks the journal if nothing was copied. A new run is used, because its new boot id fences
-   * this run's delayed writes.
+   * Unlocks the journal if nothing was copied. This uses a new {@link MigrationRun}, which takes over the lock, so that delayed writes of the failed run are rejected.
    */
   private void leaveNoEmptyLock(Throwable failure) {
     try (MigrationRun next = new MigrationRun(plan.system())) {

@@ -30,8 +30,7 @@ final class JdbcBatch implements AutoCloseable {
   }
 
   /**
-   * An {@code Optional<SerializedValue>} stands for the three columns that {@link JdbcTables#value}
-   * reads.
+   * Adds a row to the batch. A parameter of type {@code Optional<SerializedValue>} fills three columns: the serializer id, the manifest and the bytes.
    */
   void add(String insert, Object... parameters) throws SQLException {
     PreparedStatement statement = statements.get(insert);

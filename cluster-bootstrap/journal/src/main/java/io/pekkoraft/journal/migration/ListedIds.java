@@ -48,7 +48,8 @@ public final class ListedIds {
    * @throws OperatorException if the file cannot be read as text
    */
   public static ListedIds read(Path file) {
-    // Resolve lines with fewer spellings first, so that no other line takes their only id.
+    // Lines with fewer possible spellings go first. Otherwise an ambiguous line could take the
+    // only id that another line can mean.
     List<String> lines =
         text(file)
             .lines()

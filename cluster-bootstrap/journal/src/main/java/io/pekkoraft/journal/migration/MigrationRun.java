@@ -68,8 +68,7 @@ public final class MigrationRun implements AutoCloseable {
   }
 
   /**
-   * Returns whether the journal is empty. If so, takes over the import lock to fence delayed
-   * writes, and checks again.
+   * Returns whether the journal is empty. A write of the earlier import may still be in flight, so this takes over the import lock, which blocks such writes, and checks a second time.
    */
   private boolean hasImportedNothing() {
     if (!raft.isEmpty()) {

@@ -141,7 +141,8 @@ final class EraseRun {
     if (traces.hadEvents()) {
       deleted = deleteAsOwner(client, id);
     } else if (traces.hadSnapshots()) {
-      // Avoid taking ownership: an entity whose events are in another journal never reclaims it.
+      // Take ownership of the id only if needed. An entity that keeps its events in another journal
+      // never opens its id here, so it could not take the ownership back.
       deleted =
           client
               .deleteSnapshots(id, SnapshotCriteria.ALL)

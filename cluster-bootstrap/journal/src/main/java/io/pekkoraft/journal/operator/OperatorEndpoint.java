@@ -42,7 +42,7 @@ public final class OperatorEndpoint implements Extension {
   private static final Duration REPEAT_EVERY = Duration.ofMillis(500);
   private static final int MAX_UNANSWERED = 20;
 
-  /** How long a result is kept for duplicates. A sender that gets no replies gives up sooner. */
+  /** How long a result is kept to answer duplicates of its request. This is longer than a sender retries without a reply. */
   private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
 
   private static final ExtensionId<OperatorEndpoint> ID =
@@ -207,7 +207,7 @@ public final class OperatorEndpoint implements Extension {
                 answer -> {
                   answers.put(call, answer);
                   reply(call, answer);
-                  // Pages are not kept, because they are large and can safely be read again.
+                  // Paged results are not kept: they are large, and can safely be read again.
                   boolean isPage = request.fields().containsKey("limit");
                   scheduler.schedule(
                       isPage ? Duration.ZERO : KEEP_RESULT, () -> answers.remove(call));

@@ -97,7 +97,7 @@ public final class PlacementRule {
                 .thenComparing(this::changeOfCost, Cost.ORDER));
   }
 
-  /** Whether a useful move adds a missing replica, or replaces that of a retired node. */
+  /** Returns whether a move adds a missing replica, or takes a replica off a retired node. */
   boolean isRepair(Move move) {
     Cost change = changeOfCost(move);
     return change.missing() < 0 || change.retired() < 0;
@@ -123,7 +123,8 @@ public final class PlacementRule {
     NodeId from = move.from();
     NodeId to = move.to();
     boolean hasMajority = 2 * countUp(holders) > holders.size();
-    // A holder that has not registered has no known zone, and may not have placement turned on.
+    // Do not move a partition while one of its nodes is not registered in the table. That node's
+    // zone is unknown, and it may not have placement turned on.
     if (!hasMajority
         || !table.nodes().keySet().containsAll(holders)
         || (from != null && !holders.contains(from))) {

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Planner {
   /**
-   * A move is abandoned if its target does not respond, or has not joined the partition, for this
-   * long.
+   * How long a move's target may take to join the partition or to respond before the move is abandoned.
    */
   private static final long TARGET_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 

@@ -32,9 +32,7 @@ final class FailedDeletions {
   }
 
   /**
-   * Returns whether an instance that recovers the stored revision would reach a refused one. Its
-   * first write is refused if another writer has taken the deletion's revision, and otherwise its
-   * second write is.
+   * Returns whether an entity that recovers at the revision {@code stored} would have its first or second write refused.
    */
   synchronized boolean obstructs(String id, long stored) {
     return refuses(id, stored + 1) || refuses(id, stored + 2);

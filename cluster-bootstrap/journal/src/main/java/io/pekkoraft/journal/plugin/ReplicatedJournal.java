@@ -50,8 +50,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Optional<OperatorException> refusal;
 
   /**
-   * Runs a task once the mailbox is empty, since Pekko pins this actor to one thread by default.
-   * This batches a burst of requests without a timer, which would delay a single write.
+   * Runs a task once this actor's mailbox is empty. By default the actor has a dispatcher with a single thread, so the task has to wait for the queued messages. This batches a burst of requests without the delay of a timer.
    */
   private final Executor afterMailbox = context().dispatcher();
 
@@ -180,7 +179,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Every recovery calls this, which makes this process the only writer of its id.
+   * Returns the highest sequence number, and makes this process the only writer of the id. Pekko calls this in every recovery.
    *
    * @param ofSnapshot the sequence number of the entity's snapshot. That can be the number of a
    *     rejected event, in which case the entity continues above the highest stored number

@@ -95,7 +95,7 @@ final class StateRequests<A> {
             });
   }
 
-  /** A deleted state keeps its revision, from which the entity goes on. */
+  /** Deserializes a state. A deleted state keeps its revision, so that the entity can continue with the next one. */
   @SuppressWarnings("unchecked") // the caller chooses A, as with every store
   private CompletionStage<GetObjectResult<A>> convert(EntityState state) {
     SerializedValue value = state.value();

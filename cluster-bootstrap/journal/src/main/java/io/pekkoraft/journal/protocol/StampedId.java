@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.protocol;
 
-/** A persistence id with the stamp of its first event. It stays when the events are deleted. */
+/** A persistence id with the {@linkplain Stamps stamp} of its first event, even if that event has been deleted. */
 public record StampedId(String persistenceId, long stamp) {
 
   public static StampedId read(FieldInput in) {

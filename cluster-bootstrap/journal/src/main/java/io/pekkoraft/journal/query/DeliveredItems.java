@@ -25,7 +25,7 @@ final class DeliveredItems {
   }
 
   /** Adds an item, and returns all delivered items in the same microsecond. */
-  @SuppressWarnings("unchecked") // Java sees a raw type as the result of Scala's updated
+  @SuppressWarnings("unchecked") // Scala's Map.updated returns a raw type in Java
   Map<String, Object> add(long stamp, String persistenceId, long number) {
     seen = at(stamp).updated(persistenceId, number);
     micros = Stamps.micros(stamp);

@@ -48,9 +48,7 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns the query with the check added to its first read of the issuer, which is the only
-   * linearizable read. So a query never waits for a partition that it does not read. The check runs
-   * after the read, so that it also detects a restore between the two.
+   * Returns a query that checks the offset when it first reads from the issuer. A first read is recognized by being linearizable. If the query does not read the issuer, nothing is checked, so the query never waits for an unrelated partition. The check runs after the read, so that a restore just before the read cannot go unnoticed.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(

@@ -7,10 +7,9 @@ import org.apache.pekko.persistence.query.TimestampOffset;
 import scala.collection.immutable.Map;
 
 /**
- * Converts stamps to Pekko's offsets. {@link QueryStart} converts offsets back to stamps.
+ * Converts the journal's positions ({@link Stamps}) to Pekko's offsets. {@link QueryStart} converts offsets back to stamps.
  *
- * <p>Timestamp offsets are deprecated, because R2DBC's offset store needs a query that goes back
- * and repeats events, which would break other readers.
+ * <p>Timestamp offsets are deprecated. With them, R2DBC's offset store expects the query to backtrack and deliver events again. This journal does not backtrack, because other readers expect each event once.
  */
 enum OffsetFormat {
   SEQUENCE,

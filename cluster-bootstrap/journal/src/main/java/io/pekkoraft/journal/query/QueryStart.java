@@ -9,7 +9,7 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.TimestampOffset;
 
 /**
- * The start offset of a query, converted to stamps.
+ * The start offset of a query, converted to the journal's positions ({@link Stamps}).
  *
  * @param after the query reads the stamps above this one
  * @param reached a stamp that the journal must have reached for the offset to be valid

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queries of durable state, shared by the Java and Scala stores. Only the latest revision is
- * stored, so a current query can omit a state that changes before it is read. Following such
- * changes might never end.
+ * stored, so a {@code current} query omits a state that changes after the query starts and before it is read. If the query included such changes, it might never complete.
  */
 final class StateChanges {
 
@@ -98,7 +97,7 @@ final class StateChanges {
 
   private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
 
-  /** Never fails, because a stream failure would overtake earlier states. */
+  /** Deserializes a state. A failure is kept in the result, because failing the stage would fail the stream before earlier states are delivered. */
   private CompletionStage<Decoded> decode(EntityState state) {
     SerializedValue value = state.value();
     return value == null

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** Behind the gate, entities and singletons keep the mailboxes and dispatchers that they chose. */
+/** Entities and singletons keep their configured mailboxes and dispatchers, although the downing provider wraps their mailboxes to pause them when the node has no lease. */
 @Tag("slow")
 @Tag("pekko-internals")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -141,9 +141,9 @@ class ChosenPropsIT {
     assertThat(OWNERS).containsExactly("cart", "cart");
   }
 
-  /** The coordinator has no lease, so only the gate keeps it from acting on an old state. */
+  /** The coordinator takes no lease of its own. Its gated mailbox, which pauses when the node's lease expires, is all that keeps it from acting on stale state. */
   @Test
-  void the_coordinator_of_the_shards_has_the_gate() {
+  void the_shard_coordinator_has_a_gated_mailbox() {
     handledBy("coordinated", DispatcherSelector.defaultDispatcher());
     ActorRefWithCell coordinator =
         (ActorRefWithCell)

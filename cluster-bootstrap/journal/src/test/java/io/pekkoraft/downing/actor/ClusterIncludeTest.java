@@ -58,7 +58,7 @@ class ClusterIncludeTest {
     "'\"/workers/**\".dispatcher = mine', ''",
     "'{ \"/sharding/**\".dispatcher = mine, \"/sharding/*/*/*\".dispatcher = mine }', ''"
   })
-  void a_deployment_that_the_gate_overrides_is_listed(String entry, String hidden) {
+  void a_deployment_setting_is_reported_if_the_include_overrides_it(String entry, String hidden) {
     String deployment = "pekko.actor.deployment" + (entry.startsWith("{") ? " " : ".") + entry;
     ActorTestKit kit =
         ActorTestKit.create(

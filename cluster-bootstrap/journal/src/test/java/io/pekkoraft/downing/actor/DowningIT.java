@@ -49,7 +49,7 @@ class DowningIT {
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void an_isolated_node_stops_its_work_is_expelled_and_the_others_take_over() {
+  void the_others_take_over_after_an_isolated_node_is_stopped_and_expelled() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       // Pekko's failure detector never fires here, so only the expulsion can remove the node.
       nodes.startAll(3, INCLUDE + "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1h");
@@ -79,9 +79,9 @@ class DowningIT {
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void a_lost_majority_stops_all_work_in_order_and_ends_no_node() {
+  void all_actors_stop_gracefully_and_no_node_terminates_when_the_majority_is_lost() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // For Pekko the nodes stay reachable, as when only their members fail.
+      // Pekko still considers the nodes reachable, as it would if only their Raft members failed.
       nodes.startAll(
           3,
           INCLUDE
@@ -152,7 +152,8 @@ class DowningIT {
   @Tag("pekko-internals")
   void a_node_that_shuts_down_alone_waits_neither_for_others_nor_for_its_shard_coordinators() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // Without direct connections, only the node's resignation can end the long removal margin.
+      // The removal margin is an hour here. The others can take over sooner only because the
+      // leaving node announces that it has stopped its work.
       nodes.startAll(
           3,
           INCLUDE
@@ -168,7 +169,7 @@ class DowningIT {
 
   @Test
   @Tag("slow")
-  void when_all_nodes_shut_down_the_slowest_has_a_majority_until_its_entities_have_stopped() {
+  void a_full_shutdown_keeps_the_majority_until_the_last_entity_has_stopped() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE + SHARDING_PHASE + ".timeout = 20 s");
       ActorSystem<?> slowest = nodes.get(0);
@@ -234,7 +235,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void an_expelled_node_ends_when_the_cut_heals_and_can_start_again_at_its_address() {
+  void an_expelled_node_terminates_on_reconnecting_and_can_restart_at_the_same_address() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
@@ -298,7 +299,7 @@ class DowningIT {
     }
   }
 
-  /** A shard coordinator would otherwise write to the node that ends, and wait for its answer. */
+  /** Without the quarantine, a shard coordinator would replicate its state to the terminating node, and wait for an answer. */
   @Test
   @Tag("extended")
   void a_node_that_is_expelled_for_a_cut_is_quarantined_before_it_is_downed() {
@@ -419,7 +420,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void entities_that_the_replicated_journal_remembers_return_after_a_stop_and_a_failover() {
+  void remembered_entities_restart_on_other_nodes_when_the_majority_returns() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(
           3,
@@ -442,7 +443,7 @@ class DowningIT {
   @Test
   @Tag("extended")
   void a_running_cluster_switches_from_the_split_brain_resolver() {
-    // Restarts have to be further apart than the margin, which is 20 s by default.
+    // Restarts have to be further apart than down-removal-margin, so shorten it from 20 s.
     String resolver =
         "pekko.cluster.downing-provider-class ="
             + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n"

@@ -74,7 +74,7 @@ class FullStopIT {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 1})
-  void a_singleton_has_the_journal_until_it_has_stopped(int count) {
+  void a_singleton_can_persist_until_it_has_stopped(int count) {
     int[] all = IntStream.range(0, count).toArray();
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(count, INCLUDE + JOURNAL + nodes.members(all) + EXITING + " = 20 s");

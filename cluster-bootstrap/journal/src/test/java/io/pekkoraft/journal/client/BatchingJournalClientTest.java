@@ -112,7 +112,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void the_opens_and_writes_of_a_burst_share_one_command_at_its_end() {
+  void opens_and_writes_are_sent_as_one_command_when_their_burst_ends() {
     Caller caller = in(group.leader());
     caller.call(c -> c.open("burst|first"));
     List<Runnable> burst = new ArrayList<>();
@@ -223,7 +223,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void elections_fail_no_write_at_a_member_or_a_remote_client() {
+  void writes_from_members_and_remote_clients_succeed_across_elections() {
     for (int round = 0; round < 3; round++) {
       String leader = group.leader();
       boolean crashes = round != 1;

@@ -119,7 +119,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_set_succeeds_when_the_former_backup_source_of_a_deleted_group_is_down() {
+  void a_set_does_not_need_the_node_that_last_backed_up_a_deleted_group() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

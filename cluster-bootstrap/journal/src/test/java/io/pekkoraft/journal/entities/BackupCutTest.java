@@ -221,7 +221,7 @@ class BackupCutTest {
   /** Node a writes, node b drives the backup, and node c leads one partition. */
   @ParameterizedTest
   @EnumSource
-  void a_set_holds_a_prefix_of_the_writes_whenever_a_fault_occurs(Fault fault) throws IOException {
+  void a_set_holds_a_prefix_of_the_writes_no_matter_when_a_fault_occurs(Fault fault) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -243,7 +243,8 @@ class BackupCutTest {
         lead(entities, GROUPS.get(2), "c");
         int confirmed = chain.size();
         var written = tools.beginSet("b", "a", backups, Tolerance.NONE, new BackupProgress());
-        // The quadratic spacing puts most faults into the cut, which is the first phase.
+        // The quadratic spacing puts most faults into the backup's first phase, which pauses the
+        // writes of all partitions.
         cluster.elapse(whole.multipliedBy((long) step * step).dividedBy(STEPS * STEPS));
         injectFault(entities, fault);
         if (fault != Fault.DRIVER_DIES) {

@@ -24,7 +24,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void a_write_succeeds_exactly_once_whenever_the_leader_crashes_during_it() {
+  void a_write_succeeds_exactly_once_no_matter_when_the_leader_crashes() {
     String expected = "";
     for (int round = 0; round < 8; round++) {
       String leader = entities.leader();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Searches the real files of three members for erased data. */
 @Tag("slow")
 class ErasureOnRocksDbTest {
-  /** A random text, whose first occurrence stays readable in a compressed file. */
+  /** A random text, so that compression cannot hide it from the search. */
   private static final String EVENT = "Zq8Xw3Kv7Jp1Ym5T";
 
   private static final String STATE = "Hd4Rb9Nc2Lf6Gs0W";

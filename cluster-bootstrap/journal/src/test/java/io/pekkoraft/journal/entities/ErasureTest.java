@@ -98,7 +98,7 @@ class ErasureTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 300, 2000})
-  void an_erasure_reports_a_leader_that_crashes_during_it_and_a_retry_finishes(int afterMillis)
+  void an_erasure_is_incomplete_if_the_leader_crashes_and_a_retry_completes_it(int afterMillis)
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
@@ -192,7 +192,7 @@ class ErasureTest {
   }
 
   @Test
-  void an_erasure_reports_an_entity_that_writes_during_it() {
+  void an_erasure_is_incomplete_if_the_entity_writes_again_meanwhile() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       entities.await(entities.diary("a", "1").append(SECRET));
       CompletionStage<Erasure> erasure = erase(entities.cluster(), "a", "Diary|1");

@@ -69,7 +69,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_awaited_and_age_gauges_survive_restarts() {
+  void the_backup_gauges_keep_counting_across_restarts() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -110,7 +110,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_age_of_a_set_grows_although_the_clock_of_its_machine_was_ahead() {
+  void the_age_gauge_grows_even_if_a_set_is_dated_in_the_future() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       cluster.names().forEach(entities::awaitReady);

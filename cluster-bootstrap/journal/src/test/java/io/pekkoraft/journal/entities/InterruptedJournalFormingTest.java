@@ -40,7 +40,7 @@ class InterruptedJournalFormingTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_founder_loses_its_disk_before_the_partitions_are_formed(boolean join) {
+  void the_partitions_form_even_if_a_founder_loses_its_disk_first(boolean join) {
     String settings =
         "pekko-raft { node.join = %b, journal { replicas = 3, partitions = 2 } }".formatted(join);
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(settings))) {
@@ -124,7 +124,7 @@ class InterruptedJournalFormingTest {
         });
   }
 
-  /** Until the placement group exists, the new node d cannot rule out that it has lost its disk. */
+  /** The new node d is not ready until the placement group exists. Before that, it cannot tell whether it is new or has lost its disk. */
   @Test
   void placement_is_turned_on_together_with_a_longer_member_list() {
     withThreeOfFourListed(

@@ -37,7 +37,7 @@ class JournalGroupTest {
       """;
 
   @Test
-  void more_waiting_entities_than_recovery_permits_do_not_delay_the_start() {
+  void the_journal_starts_even_if_entities_hold_all_recovery_permits() {
     List<CompletableFuture<String>> answers = new ArrayList<>();
     ApplicationTestKit crowded =
         ApplicationTestKit.of(system -> startEntities(system, 60, answers)).config(INCLUDE);

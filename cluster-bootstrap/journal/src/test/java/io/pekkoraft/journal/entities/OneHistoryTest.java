@@ -64,7 +64,7 @@ class OneHistoryTest {
   }
 
   @Test
-  void the_client_refuses_a_journal_that_the_members_form_without_their_volumes() {
+  void the_client_refuses_the_new_journal_if_the_members_restart_on_empty_disks() {
     entities.await(entities.diary("d", "1").append("old"));
     MEMBERS.forEach(cluster::crash);
     List<Disk.Copy> volumes =

@@ -53,7 +53,7 @@ class OrderOfRequestsTest {
   }
 
   @Test
-  void a_recovery_sees_all_parts_of_a_request_of_the_previous_instance() {
+  void a_recovery_waits_for_an_earlier_write_that_takes_several_commands() {
     entity.run(actor -> actor.write(new byte[20_002], new byte[20_003], new byte[20_004]));
     ClassicEntity next = recover();
 

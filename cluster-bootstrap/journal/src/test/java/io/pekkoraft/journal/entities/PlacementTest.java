@@ -128,7 +128,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_client_gets_the_status_of_a_partition_that_none_of_its_listed_nodes_has() {
+  void a_client_gets_the_status_of_a_partition_that_has_moved_to_unlisted_nodes() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.add("def");
       journal.retire("abc");
@@ -191,7 +191,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_target_whose_store_does_not_work_replaces_no_copy() {
+  void a_move_keeps_the_old_replica_if_the_new_store_does_not_work() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("de");

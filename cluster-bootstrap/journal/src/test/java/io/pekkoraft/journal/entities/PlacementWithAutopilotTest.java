@@ -41,7 +41,7 @@ class PlacementWithAutopilotTest {
   }
 
   @Test
-  void a_partition_loses_no_replica_because_its_node_is_down() {
+  void the_autopilot_does_not_remove_a_replica_when_its_node_is_down() {
     try (PlacedJournal journal = withAutopilot("remove-after = 5 s, voters = 2")) {
       journal.settle();
       journal.cluster.crash("c");

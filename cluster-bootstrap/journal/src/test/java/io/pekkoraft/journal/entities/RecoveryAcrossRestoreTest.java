@@ -33,7 +33,7 @@ class RecoveryAcrossRestoreTest {
   @TempDir Path files;
 
   @Test
-  void an_entity_that_is_slow_to_deserialize_its_snapshot_does_not_replace_a_confirmed_event() {
+  void no_event_is_overwritten_if_the_restore_happens_during_snapshot_deserialization() {
     String loads = "pekko.actor.default-blocking-io-dispatcher";
     ApplicationTestKit kit =
         WITH_CLIENT.config("pekko-raft.journal.snapshots.load-dispatcher = " + loads);
@@ -53,7 +53,7 @@ class RecoveryAcrossRestoreTest {
   }
 
   @Test
-  void without_fencing_an_entity_that_awaits_its_highest_sequence_number_overwrites_no_event() {
+  void without_fencing_no_event_is_overwritten_if_the_restore_follows_the_snapshot_load() {
     ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off");
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();

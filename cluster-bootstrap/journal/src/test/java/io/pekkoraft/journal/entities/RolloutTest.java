@@ -196,7 +196,7 @@ class RolloutTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 400, 800, 1200, 1600})
-  void all_founders_crash_while_the_partitions_are_formed(int afterMillis) {
+  void the_partitions_form_even_if_all_founders_crash_meanwhile(int afterMillis) {
     start(INCLUDE + PLACED + list("abc"));
     form();
     cluster.elapse(Duration.ofMillis(afterMillis));
@@ -220,7 +220,7 @@ class RolloutTest {
   }
 
   @Test
-  void one_founder_forms_a_placed_journal_that_the_others_wait_for() {
+  void waiting_pods_join_when_a_single_founder_forms_a_journal_with_placement() {
     start(INCLUDE + PLACED + list("abc"));
     restart("a", INCLUDE + PLACED + list("a"));
 

@@ -84,7 +84,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void while_a_partition_has_no_leader_the_sets_are_incomplete_and_the_last_complete_one_stays()
+  void the_last_complete_set_is_kept_while_a_partition_has_no_leader()
       throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
@@ -111,7 +111,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // without a source, a process answers as release 0.3.0 does
+  @SuppressWarnings("NullAway") // answerFor(null) makes a node answer like release 0.3.0
   void with_an_older_node_each_leader_writes_its_own_backup_file_instead_of_a_set()
       throws IOException {
     try (SimulatedEntities entities =

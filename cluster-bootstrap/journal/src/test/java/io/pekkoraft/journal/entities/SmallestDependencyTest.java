@@ -52,14 +52,14 @@ class SmallestDependencyTest {
   }
 
   @Test
-  void the_files_of_the_core_need_only_the_core() {
+  void the_core_config_files_need_only_the_core_library() {
     assertThat(run(OPTIONAL + "|" + JOURNAL, "application", "cluster", "dev", "test"))
         .contains("application replied 1", "cluster replied 1", "dev replied 1")
         .containsPattern("test was refused: .* can include pekko-raft-dev.conf");
   }
 
   @Test
-  void the_file_of_the_journal_needs_only_the_plugin() {
+  void the_journal_config_file_needs_no_optional_library() {
     assertThat(run(OPTIONAL, "journal")).contains("journal replied [tea]");
   }
 

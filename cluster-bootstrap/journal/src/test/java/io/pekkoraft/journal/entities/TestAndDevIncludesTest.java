@@ -123,7 +123,7 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void a_test_with_an_id_takes_any_port_and_leaves_the_real_directory_alone() {
+  void the_test_config_ignores_the_production_port_and_data_directory() {
     assertEntityRunsWithoutRaft(production() + TEST);
   }
 

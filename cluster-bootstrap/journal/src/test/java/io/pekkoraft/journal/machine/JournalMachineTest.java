@@ -80,7 +80,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_write_that_arrives_after_the_recovery_of_another_process_is_refused() {
+  void a_write_is_refused_once_another_process_has_opened_the_id() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
     assertThat(journal.apply(B, new Open(ID, 1)).value()).isEqualTo(1);
     assertThat(journal.apply(A, write(3, 1, 2)).code()).isEqualTo(Code.FENCED);
@@ -88,7 +88,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_write_that_arrives_after_a_later_recovery_of_its_own_process_is_refused() {
+  void a_delayed_write_is_refused_if_the_same_process_has_reopened_the_id() {
     journal.applyAll(A, new Open(ID, 1), new Open(ID, 3), new Open(ID, 1));
     assertThat(journal.apply(A, write(2, 0, 1)).code()).isEqualTo(Code.FENCED);
     assertThat(journal.numbersOf(ID)).isEmpty();
@@ -280,7 +280,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void the_last_part_of_a_snapshot_makes_it_replace_the_one_with_the_same_sequence_number() {
+  void a_snapshot_is_replaced_only_when_the_last_new_part_arrives() {
     journal.apply(A, save(1, 5, 0));
     assertThat(journal.applyAll(A, part(2, 1), part(2, 0), part(2, 0), save(2, 5, 2), part(2, 1)))
         .containsExactly(next(0), next(1), next(1), next(1), next(2));

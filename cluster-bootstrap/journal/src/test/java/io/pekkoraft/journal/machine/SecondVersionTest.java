@@ -145,7 +145,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void key_removal_resumes_after_a_skipped_command_has_lost_its_timer() {
+  void a_voter_report_restarts_key_removal_if_its_timer_was_lost() {
     journal.apply(A, write(ID, 0, 40));
     journal.apply(A, new DeleteEvents(ID, true, 40));
     journal.timers.isRunning = false;
@@ -178,7 +178,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void only_the_instance_that_has_opened_an_id_last_changes_its_snapshots() throws IOException {
+  void only_the_latest_instance_of_an_entity_can_change_its_snapshots() throws IOException {
     journal.apply(A, new Open(ID, ++count));
     journal.apply(A, write(ID, 0, 3));
     journal.apply(B, new Open(ID, ++count));

@@ -212,7 +212,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void new_events_of_a_partition_restored_from_an_older_backup_follow_existing_offsets()
+  void new_events_follow_existing_offsets_when_one_partition_is_restored_to_an_older_state()
       throws IOException {
     Running<EventEnvelope> live = world.run("b", journal.eventsByTag(TAG, noOffset()));
     backUp(0);
@@ -371,7 +371,7 @@ class MergedQueriesTest {
     world.ask("b", system -> own.of(id).write(id, 0, List.of(first)).thenApply(done -> true));
   }
 
-  /** Stores an event with all clocks an hour ahead. The client's clock alone would be capped. */
+  /** Stores an event while the clocks of all nodes are an hour ahead. If only the client's clock were ahead, the journal would not adopt its time. */
   private void storeAhead(int partition, String event) {
     setClocksAhead(Duration.ofHours(1));
     store(partition, event);

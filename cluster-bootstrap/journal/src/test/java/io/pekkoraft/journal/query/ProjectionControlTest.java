@@ -394,7 +394,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void an_unreadable_event_does_not_overtake_those_that_wait_for_a_slow_handler() {
+  void a_slow_handler_gets_all_events_before_an_unreadable_one() {
     storeUnreadableThird("slow");
     spawn();
     finishSlowEvent();
@@ -432,7 +432,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void no_skip_is_offered_where_an_unreadable_event_may_have_overtaken_others() {
+  void an_unreadable_event_cannot_be_skipped_if_the_source_buffers_events() {
     source = ProjectionControlTest::bufferedWithoutTimes;
     storeUnreadableThird("slow");
     spawn();

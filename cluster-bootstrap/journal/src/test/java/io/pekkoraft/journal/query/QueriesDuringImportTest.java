@@ -46,7 +46,7 @@ class QueriesDuringImportTest {
   }
 
   @Test
-  void the_error_for_an_offset_of_the_former_journal_shows_its_original_value() {
+  void the_error_quotes_an_offset_from_the_former_journal_unchanged() {
     Running<EventEnvelope> query =
         world.run("a", world.journal("a").eventsByTag(TAG, Offset.sequence(24)));
     assertThat(world.failureOf(query.ended()))

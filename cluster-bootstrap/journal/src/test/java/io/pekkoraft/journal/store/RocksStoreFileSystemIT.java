@@ -117,7 +117,7 @@ class RocksStoreFileSystemIT {
   }
 
   @Test
-  void a_store_that_cannot_be_read_on_a_full_disk_refuses_the_next_write() throws Exception {
+  void the_next_write_fails_once_a_full_disk_has_made_a_read_fail() throws Exception {
     try (RocksStore store = RocksStore.open(mount.resolve("store"), SMALL)) {
       putAll(store, entries(100, 1));
       fill(mount.resolve("other"));

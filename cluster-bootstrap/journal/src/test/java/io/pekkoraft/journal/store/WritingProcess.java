@@ -38,7 +38,7 @@ final class WritingProcess {
   private final List<String> steps = new ArrayList<>();
   private int runs;
 
-  /** A killed process leaves its copy of the native library in {@code unpacked}. */
+  /** The process unpacks RocksDB's native library into {@code unpacked}, and may leave it there if it is killed. */
   WritingProcess(Path directory, Path unpacked) {
     this.directory = directory;
     this.unpacked = unpacked;
