@@ -14,8 +14,8 @@ final class ChangeFailures {
     if (result.equals(OperationResult.FULL)) {
       String why =
           "The journal takes no new data, because the disks of its members are almost full. Enlarge"
-              + " them, or delete data and purge it. The setting free-space-margin is the limit."
-              + " See docs/journal.md#full-disks.";
+              + " the disks, or delete data and purge it. The setting free-space-margin says how"
+              + " much space must stay free. See docs/journal.md#full-disks.";
       return of(change, Reason.FULL, why);
     } else if (result.code() == OperationResult.Code.LOCKED) {
       String why =
@@ -33,8 +33,8 @@ final class ChangeFailures {
     String why =
         change.epoch.firstCount() == 0
             ? "The id was recovered elsewhere. Only one entity may write to an id at a time."
-            : "The id was recovered elsewhere, or not since the journal was restored. Restart"
-                + " the entity or this node.";
+            : "The id was recovered elsewhere, or the journal was restored after this entity had"
+                + " recovered. Restart the entity or this node.";
     return of(change, Reason.FENCED, why);
   }
 

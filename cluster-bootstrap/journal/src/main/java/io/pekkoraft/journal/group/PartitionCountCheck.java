@@ -80,7 +80,7 @@ final class PartitionCountCheck {
   }
 
   private static String difference(Partitioning configured, String where, int count) {
-    return "%s is %d, but the journal '%s' %s has %d. Set the number of the journal's first start on all nodes. To change it, export the journal and import it into a new one."
+    return "%s is %d, but the journal '%s' %s has %d. Configure the journal's original partition count on all nodes. To change it, export the journal and import it into a new one."
         .formatted(Partitioning.SETTING, configured.count(), configured.journal(), where, count);
   }
 }

@@ -49,7 +49,7 @@ final class EventTimes {
           "The source gave no time for some events, so they are dated 1970."
               + (query == null
                   ? " If its read journal has the times, import again into empty data directories,"
-                      + " and name it (--query)."
+                      + " and pass the id of the read journal (--query)."
                   : ""));
     }
     return dated;

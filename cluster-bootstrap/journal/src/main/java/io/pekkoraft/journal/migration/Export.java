@@ -127,7 +127,8 @@ final class Export {
   private void noteOffsets(List<Part> parts) {
     StringBuilder note =
         new StringBuilder(
-            "The target has new offsets. Set those of all projections, or they will skip events.");
+            "The target has new offsets. Update the stored offset of every projection, or it will"
+                + " skip events.");
     for (Part part : parts) {
       part.other()
           .lastOffset()

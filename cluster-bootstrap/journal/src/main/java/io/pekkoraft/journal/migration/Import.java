@@ -110,7 +110,8 @@ final class Import {
       run.note(
           "Only the "
               + part.name()
-              + " of the ids that the journal lists were read. It may omit ids without events.");
+              + " of the ids that the journal lists were read. That list may omit ids without"
+              + " events.");
     }
   }
 

@@ -214,7 +214,7 @@ final class OtherStores implements AutoCloseable {
     if (ids == null) {
       throw OperatorException.configuration(
           plugin
-              + " cannot list its persistence ids. Give a list (--ids), or for a journal its"
+              + " cannot list its persistence ids. Give a list (--ids), or name the journal's"
               + " query plugin (--query).");
     }
     return ids.ids();

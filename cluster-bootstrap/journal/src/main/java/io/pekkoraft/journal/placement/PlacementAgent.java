@@ -113,7 +113,7 @@ public final class PlacementAgent {
   private CompletionStage<Duration> follow(PlacementTable table) {
     if (!partitions.containsAll(table.partitions().keySet())) {
       configurationError =
-          "pekko-raft.journal.partitions is %d here, but the journal has another number. Set the number of its first start"
+          "pekko-raft.journal.partitions is %d here, but the journal was created with a different partition count. Configure the original count"
               .formatted(partitions.size());
       return CompletableFuture.completedFuture(IDLE_PAUSE);
     }
@@ -162,8 +162,8 @@ public final class PlacementAgent {
     if (givenUp > 0) {
       movesGivenUp.addAndGet(givenUp);
       LOG.warn(
-          "The move of {} does not advance, and is given up for now. Ask its target and the"
-              + " partition's leader with raft why.",
+          "The move of {} does not advance, and is given up for now. Run raft why on the target"
+              + " node and on the partition's leader.",
           table.move());
     }
     return next;

@@ -121,7 +121,7 @@ public final class OffsetRecord<O> {
     if (present != epoch) {
       throw new IllegalStateException(
           "the offset is not stored, because the journal was recovered, restored or"
-              + " formed again, and may have lost its event");
+              + " formed again, and may have lost the event at that offset");
     }
   }
 

@@ -51,8 +51,8 @@ final class QueryFailures {
         Reason.UNKNOWN_OFFSET,
         query,
         "the event of the offset was lost in a restore or a recovery, so the read model has data"
-            + " that the journal lacks. Rebuild it, or correct it and continue from the last kept"
-            + " offset, which is "
+            + " that the journal lacks. Rebuild the read model, or correct it and"
+            + " continue from the last kept offset, which is "
             + lastKept,
         null,
         lastKept);
@@ -63,8 +63,8 @@ final class QueryFailures {
         Reason.UNKNOWN_OFFSET,
         query,
         "the offset is from before the import, which gave new offsets, so the whole history would"
-            + " come again. Clear the stored offset, and then rebuild the read model or set a new"
-            + " offset. See docs/journal-migration.md",
+            + " be delivered again. Clear the stored offset, and"
+            + " then rebuild the read model or set a new offset. See docs/journal-migration.md",
         null);
   }
 

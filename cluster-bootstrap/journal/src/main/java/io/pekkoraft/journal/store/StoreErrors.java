@@ -13,7 +13,8 @@ final class StoreErrors {
   static IOException damaged(Object directory, String detail, @Nullable Throwable cause) {
     return new StoreDamagedException(
         ("The journal's store in %s is damaged: %s. Check the disk. The member replaces the store"
-                + " when another member has sent the state. If there is none, restore a backup.")
+                + " when another member has sent the state. If no other member has it,"
+                + " restore a backup.")
             .formatted(directory, detail),
         cause);
   }
