@@ -16,7 +16,7 @@ import java.util.List;
  *   tag          1 byte     kind code (0 to 63); +128 if the term differs from the previous one;
  *                           +64 if the payload is omitted, as in a witness's log
  *   term step    variable   increase of the term; only if the term differs
- *   hash         8 bytes    chain hash; only if the payload is omitted, and then ends the entry
+ *   hash         8 bytes    chain hash; replaces length and payload if the payload is omitted
  *   length       variable
  *   payload      length bytes
  * last hash      8 bytes    chain hash of the last entry; only if count is above 0

@@ -185,8 +185,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   /**
    * Returns a copy in which the given member is a learner, whatever it was before. Pass {@code
-   * member.onlyLearning(true)} if it is to stay one. Otherwise the autopilot may promote it, and it
-   * may come back as a voter after it has lost its disk.
+   * member.onlyLearning(true)} to make it a permanent learner. Otherwise the autopilot may promote the member, and it may rejoin as a voter after losing its disk.
    *
    * @throws IllegalArgumentException if no voter would remain
    */
@@ -272,8 +271,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns whether the witnesses alone are a majority. In that case, it is possible that no member
-   * has a committed command.
+   * Returns whether the witnesses alone are a majority. In that case, a command may be committed although no member has stored it.
    */
   public boolean canDecideWithoutCommands() {
     return isMajority(this::isWitness);
@@ -352,8 +350,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns a copy that also has, as learners, the members of {@code wanted} that are not members
-   * yet.
+   * Returns a copy to which the new members of {@code wanted} are added as learners.
    */
   public Configuration admitting(Configuration wanted) {
     List<Member> more = new ArrayList<>(learners);
@@ -375,10 +372,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns a copy that is prepared for the members that are {@link #replacedBy} {@code wanted}. A
-   * replaced voter is removed. A replaced learner is exchanged for its new incarnation at once,
-   * which is safe because learners do not count, and it keeps its {@code onlyLearns} flag. If no
-   * majority of the voters would remain, the result is this configuration.
+   * Returns a copy without the old incarnations of the members that {@code wanted} {@linkplain #replacedBy replaces}. A replaced voter is removed. A replaced learner is exchanged for its new incarnation at once, and keeps its {@code onlyLearns} flag. That is safe because learners do not vote. If the remaining voters would not be a majority, this configuration is returned unchanged.
    */
   public Configuration makingRoomFor(Configuration wanted) {
     List<NodeId> replaced = replacedBy(wanted);

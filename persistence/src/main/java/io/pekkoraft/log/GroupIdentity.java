@@ -11,8 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param group the name of the group within the cluster
  * @param incarnation a random number that was drawn when the group was formed, so that a group that
  *     is formed again under the same names is a different group. When a group is recovered after
- *     the loss of its majority, the lower 32 bits stay and the upper 32 bits grow with the time of
- *     day
+ *     the loss of its majority, the lower 32 bits stay the same, and the upper 32 bits increase to encode the time of the recovery
  */
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
@@ -31,7 +30,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
   /**
-   * Older builds added a random value of up to 2^20 per recovery. This exceeds sixteen such steps.
+   * The minimum increase of the upper half for a first successor. Older builds added a random value of up to 2^20 per recovery, so this covers sixteen of their recoveries.
    */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
@@ -49,8 +48,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the identity of a group that replaces this one. It also replaces those that descend
-   * from the same formation and began at an earlier second.
+   * Returns the identity of a group that replaces this one. The new group also replaces all other successors of the original group that began in an earlier second.
    *
    * @param time when the new group begins
    * @param isFirst whether this is the original, random incarnation, which encodes no time

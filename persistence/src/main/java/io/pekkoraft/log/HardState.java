@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     earlier one, to refuse other candidates after hearing from a leader; 0 if unknown
  * @param needsReadmission true once this member has learned that it lost data that it had
  *     acknowledged. From then on it does not vote, acknowledge entries or become the leader
- * @param starts the latest known start of this member and of each other member, for those that have
- *     restarted since the group was formed
+ * @param starts the latest known start of each member, including this one. Members that have never restarted are omitted
  */
 @StableApi
 public record HardState(
@@ -26,7 +25,7 @@ public record HardState(
     long holdOffNanos,
     boolean needsReadmission,
     List<MemberStart> starts) {
-  /** Exceeds the size of a group, so only the oldest starts of former members are evicted. */
+  /** The maximum size of {@link #starts}. It exceeds the size of any group, so that only the oldest starts of former members are evicted. */
   private static final int STARTS_REMEMBERED = 64;
 
   /** The state of a member that has seen no election. */

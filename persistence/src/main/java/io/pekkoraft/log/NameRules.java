@@ -12,7 +12,7 @@ public final class NameRules {
   /**
    * @param what a description of the name, for the error message
    * @return {@code name}
-   * @throws IllegalArgumentException if the name is empty, too long or has other characters
+   * @throws IllegalArgumentException if the name is empty, too long or has an illegal character
    */
   public static String check(String what, String name) {
     if (name.isEmpty() || name.length() > MAX_LENGTH) {

@@ -28,7 +28,7 @@ public record UnloadRule(long heapBytes) {
     return half > heapBytes ? half : 0;
   }
 
-  /** Returns the state for one recovery. */
+  /** Returns a new tracker, to be used for one recovery. */
   public Start start() {
     return new Start(this);
   }

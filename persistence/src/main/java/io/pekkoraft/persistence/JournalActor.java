@@ -67,10 +67,7 @@ class JournalActor extends AbstractPersistentActor {
    */
   private static final int PAGE = 4096;
 
-  /**
-   * The page size while commands are unloaded, and for the first page, which may reveal a large
-   * snapshot.
-   */
+  /** The page size while commands are being left on disk. The first page is small too, because it may contain a received snapshot that is large enough to require unloading. */
   private static final int SMALL_PAGE = 32;
 
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
@@ -103,8 +100,7 @@ class JournalActor extends AbstractPersistentActor {
   private long savedSequenceNr;
 
   /**
-   * Entries up to this index may be in batches that {@link #retained} does not know yet; 0 if it
-   * knows all.
+   * Entries up to this index may be in old batches that are not in {@link #retained} yet. The value is 0 if there are no such batches.
    */
   private long unscannedIndex;
 
@@ -479,7 +475,7 @@ class JournalActor extends AbstractPersistentActor {
     }
     failed = true;
     Throwable reported = isDamage(cause) ? refusedForRepair(cause) : cause;
-    // The member reports a refusal, whose message already tells the operator what to do.
+    // A refusal is logged only at DEBUG here, because the member reports it to the operator.
     LOG.atLevel(reported instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
         .setCause(reported)
         .log("{}: the log failed", persistenceId());

@@ -60,7 +60,7 @@ final class LogContinuity {
         : "its entry " + entry + " is not the one that its snapshot ends with, " + covered;
   }
 
-  /** The entries of one batch were checked against each other when they were decoded. */
+  /** Checks only the first entry, because decoding has already checked that the others follow it. */
   private @Nullable String append(List<LogEntry> entries) {
     if (entries.isEmpty()) {
       return null;

@@ -140,7 +140,7 @@ public final class RecoveryCheck {
     return new RecoveredLog(founded, snapshot, List.copyOf(batches), false);
   }
 
-  /** Ignores the founders' addresses, which may change. */
+  /** Checks the journal's owner. The founders' addresses are ignored, because they may change. */
   private void checkIdentity(Founded found) {
     String differs = expected == null ? otherId(found) : difference(found, expected);
     if (differs != null) {

@@ -21,13 +21,13 @@ public final class RecoveryPermits {
 
   private RecoveryPermits() {}
 
-  /** Whether entities of this actor system may wait for a group while they hold a permit. */
+  /** Returns whether members skip the wait for a permit, which they do if the replicated journal is enabled. */
   public static boolean areSkipped(ActorSystem system) {
     Config config = system.settings().config();
     return config.hasPath(REPLICATED_JOURNAL) && config.getBoolean(REPLICATED_JOURNAL);
   }
 
-  /** To be called once, when the actor starts. */
+  /** Grants the actor a permit. Call this once, when the actor starts. */
   public static void grant(ActorRef actor) {
     actor.tell(GRANTED, ActorRef.noSender());
   }

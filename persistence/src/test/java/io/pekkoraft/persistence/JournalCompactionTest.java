@@ -39,7 +39,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void the_log_that_another_member_needs_stays_and_can_be_read_back() throws InterruptedException {
+  void compaction_keeps_entries_readable_if_another_member_needs_them() throws InterruptedException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
     SnapshotDescriptor snapshot = snapshotAt(8);

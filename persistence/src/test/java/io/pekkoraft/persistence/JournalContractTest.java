@@ -212,7 +212,7 @@ class JournalContractTest extends PluginContract {
   record Asked(ActorRef by, String what) implements Serializable {}
 
   @Test
-  void an_unknown_id_has_no_events_and_the_number_0() {
+  void an_unknown_id_has_no_events_and_its_highest_sequence_number_is_0() {
     assertThat(replay("nobody")).isEqualTo(new Replay(List.of(), 0));
   }
 

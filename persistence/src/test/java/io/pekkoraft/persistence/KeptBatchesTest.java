@@ -27,7 +27,7 @@ class KeptBatchesTest {
   }
 
   @Test
-  void the_kept_log_is_limited_by_first_index_setting_state_size_and_free_space() {
+  void the_kept_log_is_bounded_by_the_needed_index_and_by_each_size_limit() {
     RetainedBatches batches = batches(100, PAYLOAD);
     assertThat(batches.lastUnneeded(91, KeptLog.NONE, ANY)).isEqualTo(90);
     assertThat(batches.lastUnneeded(91, new KeptLog(11, ANY, 100_000), ANY)).isEqualTo(10);

@@ -47,7 +47,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_running_group_begins_to_sleep_with_the_33rd_group_and_notices_a_silent_leader() {
+  void a_group_sleeps_once_there_are_33_groups_and_still_detects_a_silent_leader() {
     ApplicationCluster cluster = startAlone();
     growTo(FEW);
     cluster.elapse(Duration.ofSeconds(3));
@@ -90,7 +90,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_process_that_restarts_with_few_groups_keeps_the_group_awake_until_it_has_many() {
+  void a_restarted_process_keeps_the_group_awake_until_it_runs_many_groups_again() {
     ApplicationCluster cluster = startAlone();
     growTo(FEW + 1);
     awaitSleepOf(ALL);
@@ -117,7 +117,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void the_time_for_which_a_check_has_blocked_counts_against_the_lease() {
+  void time_spent_waiting_in_a_lease_check_counts_against_the_lease() {
     Leadership until400 = new Leadership(1, 0, false, 400, 0);
 
     assertThat(until400.shown(() -> 49).holds(350)).isTrue();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests structures after they or their remote client have been closed, or their member has stopped.
+ * Tests {@code RaftStructures} after it is closed, its remote client is closed, or its member stops.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -92,7 +92,7 @@ final class ClosedStructuresTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_close_says_whether_the_group_has_freed_the_locks(boolean byMember) {
+  void close_reports_whether_the_group_has_released_the_locks(boolean byMember) {
     RaftStructures own = byMember ? all.on("b", one -> one) : all.remote("b");
     RaftStructures cutOff = byMember ? all.on("c", one -> one) : all.remote("c");
     all.done("b", any -> own.lock("one").acquire());

@@ -52,7 +52,7 @@ class EpochTest {
   }
 
   @Test
-  void a_client_is_not_given_the_answers_of_a_later_session_with_the_same_id() {
+  void an_old_client_gets_no_answers_from_a_new_session_that_reuses_its_session_id() {
     DistantGroup early = tallies.client();
     assertThat(count(add(early))).isEqualTo(1);
     tallies.formAgain();
@@ -89,7 +89,7 @@ class EpochTest {
   }
 
   @Test
-  void a_command_that_the_earlier_epoch_may_have_done_is_indeterminate() {
+  void a_command_is_indeterminate_if_the_earlier_epoch_may_have_applied_it() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);
     tallies
@@ -137,7 +137,7 @@ class EpochTest {
   }
 
   @Test
-  void a_command_with_a_key_that_the_earlier_epoch_never_got_is_applied_in_the_new_one() {
+  void a_keyed_command_is_applied_in_the_new_epoch_if_the_old_epoch_never_received_it() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);
     tallies.cluster.pause("d");
@@ -149,7 +149,7 @@ class EpochTest {
   }
 
   @Test
-  void a_client_does_not_go_back_to_the_group_that_a_restore_has_replaced(@TempDir Path files) {
+  void a_client_does_not_return_to_the_old_group_after_a_restore(@TempDir Path files) {
     ApplicationCluster cluster = tallies.cluster;
     String[] all =
         Tallies.MEMBERS.stream()

@@ -100,7 +100,7 @@ class FormingLimitsTest {
   }
 
   @Test
-  void a_group_added_by_an_upgrade_blocks_readiness_only_on_a_process_without_data() {
+  void an_unformed_new_group_blocks_readiness_only_if_the_process_has_no_data() {
     formThree();
     String added = "pekko-raft.coordination.start = at-once\n";
     for (String id : FOUNDERS) {
@@ -120,10 +120,10 @@ class FormingLimitsTest {
   }
 
   /**
-   * An operator brings a removed member back in the same way: with {@code join} and an empty disk.
+   * Rejoining is intended: {@code join} and an empty disk are how an operator brings a removed member back.
    */
   @Test
-  void a_removed_founder_stays_out_with_its_data_and_joins_again_on_an_empty_disk() {
+  void a_removed_founder_rejoins_only_after_its_disk_is_wiped() {
     formThree();
     group.lead("a", "a", "b", "c");
     group.change("a", all -> all.without(NodeId.of("c")));

@@ -158,7 +158,7 @@ class FormingTest {
   }
 
   @Test
-  void a_group_that_has_answered_the_founders_is_not_formed_again_by_mistake() {
+  void form_creates_no_second_group_if_the_wiped_founders_can_reach_the_first() {
     startFounders(JOIN);
     ask("a", raft -> raft.form(LIMIT));
     GroupIdentity formed = grow();
@@ -256,7 +256,7 @@ class FormingTest {
   }
 
   @Test
-  void founders_that_have_left_their_group_form_no_second_one_while_it_reaches_them() {
+  void removed_and_wiped_founders_form_no_second_group_while_connected_to_the_first() {
     group.form("a", "b", "c");
     grow();
     group.lead("d", "a", "b", "c", "e");
@@ -272,7 +272,7 @@ class FormingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {600, 750, 900})
-  void a_process_that_connects_late_has_a_whole_round_to_answer(int afterMillis) {
+  void founders_wait_for_the_reply_of_a_process_that_connects_late(int afterMillis) {
     group.form("a", "b", "c");
     grow();
     group.lead("d", "a", "b", "c", "e");
@@ -306,7 +306,7 @@ class FormingTest {
 
   /** The remaining founder cannot know whether the others committed entries without it. */
   @Test
-  void a_new_group_whose_majority_loses_its_logs_says_so_and_can_be_formed_again() {
+  void a_new_group_reports_the_loss_of_most_logs_and_can_be_formed_again() {
     startFounders(JOIN);
     cluster.network().hold(flight -> flight.message() instanceof Envelope);
     ask("a", raft -> raft.form(LIMIT));

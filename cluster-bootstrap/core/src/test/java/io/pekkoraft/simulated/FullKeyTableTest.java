@@ -89,7 +89,7 @@ class FullKeyTableTest {
   }
 
   @Test
-  void all_members_follow_the_setting_of_the_leader_also_after_a_snapshot() {
+  void all_members_use_the_leaders_limit_even_after_restarting_from_a_snapshot() {
     try (Tallies tallies = start("")) {
       once(tallies, "a", "x", "large");
       once(tallies, "a", "y", "large");

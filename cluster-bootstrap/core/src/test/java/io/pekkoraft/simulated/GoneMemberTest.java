@@ -146,7 +146,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_fails_at_a_leader_that_removes_itself() {
+  void a_watch_on_the_leader_fails_when_the_leader_removes_itself() {
     start("");
     String leader = leader();
     watch(leader);
@@ -155,7 +155,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_fails_at_a_removed_member_of_a_sleeping_group() {
+  void a_watch_fails_when_its_member_is_removed_from_a_sleeping_group() {
     start("pekko-raft.sleep.after = 2 s");
     String leader = leader();
     String gone = follower();
@@ -166,7 +166,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_fails_at_a_member_that_was_removed_while_it_was_down() {
+  void a_watch_fails_if_its_member_was_removed_while_down() {
     start("");
     String leader = leader();
     String gone = follower();
@@ -178,7 +178,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_fails_at_a_removed_member_that_restarts() {
+  void a_watch_fails_if_its_member_was_removed_before_a_restart() {
     start("");
     String gone = follower();
     remove(leader(), gone);
@@ -190,7 +190,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_fails_at_a_member_that_a_restore_replaces(@TempDir Path files) {
+  void a_watch_fails_when_its_group_is_restored_on_another_node(@TempDir Path files) {
     start("");
     Backup backup = new Backup(cluster, "a", member("a"), files);
     watch("b");
@@ -218,7 +218,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void structures_of_a_client_go_on_after_a_restore(@TempDir Path files) {
+  void a_clients_structures_keep_working_after_a_restore_unless_bound_to_the_old_epoch(@TempDir Path files) {
     start("");
     Backup backup = new Backup(cluster, "a", member("a"), files);
     RaftClient view = distant.inEpoch(distant.epoch());

@@ -48,7 +48,7 @@ class GroupFormedAgainTest {
   }
 
   @Test
-  void tokens_grow_though_all_members_were_put_back_to_older_copies() {
+  void tokens_keep_growing_after_all_disks_are_reverted_to_older_copies() {
     invoicing.awaitHost();
     Map<String, Disk.Copy> backup = invoicing.backup();
     moveSingleton(3);

@@ -139,7 +139,7 @@ class GroupsOnSomeProcessesTest {
   }
 
   @Test
-  void a_change_to_all_groups_adds_no_member_to_a_group_with_explicit_founders() {
+  void adding_a_member_to_all_groups_skips_groups_with_explicit_founders() {
     startCoordination();
     form("a", "b");
     on("d", raft -> raft.start(SUM, RaftGroupSetup::joiningAsLearner));
@@ -165,7 +165,7 @@ class GroupsOnSomeProcessesTest {
   }
 
   @Test
-  void processes_that_are_to_join_form_no_group() {
+  void no_group_is_formed_if_all_processes_are_set_to_join() {
     List.of("a", "b", "c").forEach(at -> on(at, raft -> raft.start(SUM, RaftGroupSetup::joining)));
     cluster.elapse(Duration.ofSeconds(5));
 

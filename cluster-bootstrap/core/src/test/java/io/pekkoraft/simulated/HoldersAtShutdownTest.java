@@ -156,7 +156,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void a_job_that_needs_a_moment_to_stop_keeps_its_lock_until_it_releases_it() {
+  void a_job_keeps_its_lock_during_the_grace_period_until_it_has_stopped() {
     RaftHolding held = all.done(follower, one -> one.lock("job").acquire());
     CompletableFuture<Done> jobHasEnded = new CompletableFuture<>();
     var unused = held.lost().thenRun(() -> events.add("the job is asked to stop"));
@@ -174,7 +174,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void long_work_is_told_to_stop_after_half_of_the_phase() {
+  void long_work_is_told_to_stop_halfway_through_the_shutdown_phase() {
     var worked = all.ask(follower, one -> one.lock("work").withLock(RaftHolding::lost));
     cluster.elapse(SOON);
     var next = waitAtOther("work");
@@ -186,7 +186,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void the_lock_of_work_that_does_not_stop_is_left_to_expire() {
+  void a_lock_is_left_to_expire_if_its_work_does_not_stop() {
     var unused =
         all.ask(follower, one -> one.lock("work").withLock(held -> new CompletableFuture<Done>()));
     cluster.elapse(SOON);
@@ -200,7 +200,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void locks_are_kept_while_entities_and_singletons_stop_and_later_tasks_can_use_maps() {
+  void locks_outlast_entities_and_singletons_and_counters_still_work_in_later_phases() {
     RaftStructures own = all.remote(follower);
     RaftHolding held = all.done(follower, any -> own.lock("lock").acquire());
     for (String phase :
@@ -231,7 +231,7 @@ final class HoldersAtShutdownTest {
     var ended = beginShutdown(follower);
 
     cluster.await("the holder is told", SOON, told);
-    // The phase waits for 2 s, and then the member's own stop gives the release some more time.
+    // The shutdown phase waits 2 s for the release. The stopping member then waits a bit longer.
     cluster.await("the end", GRACE.plus(TIME_TO_LIVE).plus(SOON), ended);
   }
 

@@ -108,7 +108,7 @@ class HoldersAtStoppedMemberTest {
   }
 
   @Test
-  void a_lock_is_kept_while_only_another_session_waits() {
+  void a_holder_keeps_its_lock_if_the_waiter_on_its_member_uses_another_session() {
     RaftHolding lock = done(follower, one -> one.lock("jobs").acquire(LIMIT));
     Structures here = machines.get(members.cluster.names().indexOf(follower)).structures;
     var unused =

@@ -172,7 +172,7 @@ class HoldersTest {
 
   /** Acquires the lock as the HTTP route does: with a time to live, and without a session. */
   @Test
-  void a_lock_lasts_its_time_to_live_though_a_new_leader_took_long_to_apply_its_first_entry() {
+  void a_lock_lasts_its_full_time_to_live_even_if_a_new_leader_starts_slowly() {
     String asker = follower();
     String old = cluster.names().stream().filter(this::leads).findFirst().orElseThrow();
     cluster.hold(PeerMessage.AppendEntries.class);
@@ -308,7 +308,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_whose_listener_throws_when_it_is_elected_lets_another_one_lead() {
+  void a_latch_gives_up_leadership_if_its_elected_callback_throws() {
     Listener failing = new Listener("elected");
     LeaderLatch first = on(a, one -> one.latch("elected", failing));
     cluster.await("a is elected", LIMIT, () -> !failing.told().isEmpty());
@@ -319,7 +319,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_whose_listener_throws_on_loss_competes_again() {
+  void a_latch_competes_again_even_if_its_lost_callback_throws() {
     String cutOff = follower();
     Listener failing = new Listener("lost");
     LeaderLatch latch = on(cutOff, one -> one.latch("lost", failing));
@@ -331,7 +331,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_whose_listener_releases_the_leadership_queues_again_behind_the_others() {
+  void a_latch_rejoins_the_end_of_the_queue_when_its_leadership_is_released() {
     List<RaftHolding> terms = new ArrayList<>();
     LeaderLatch.Listener releasing =
         new LeaderLatch.Listener() {
@@ -359,7 +359,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_that_is_closed_while_it_waits_leaves_the_queue() {
+  void closing_a_waiting_latch_removes_it_from_the_queue() {
     RaftHolding leader = done(a, one -> one.lock("closed").acquire(LIMIT));
     LeaderLatch latch = on(b, one -> one.latch("closed", new Listener("never")));
     cluster.elapse(SECOND);

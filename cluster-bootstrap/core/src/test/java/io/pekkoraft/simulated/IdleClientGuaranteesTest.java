@@ -136,7 +136,7 @@ class IdleClientGuaranteesTest {
   }
 
   @Test
-  void a_request_that_times_out_at_a_healthy_group_is_not_told_that_there_is_no_leader() {
+  void a_timeout_does_not_report_a_missing_leader_if_the_group_is_healthy() {
     try (Tallies tallies = new Tallies()) {
       tallies.cluster.isolate("d");
       DistantGroup client = tallies.client();
@@ -155,7 +155,7 @@ class IdleClientGuaranteesTest {
   }
 
   @Test
-  void the_commands_of_replicated_state_need_no_credits() {
+  void commands_of_replicated_state_are_not_limited_by_total_max_requests() {
     ReplicatedValue<Long, Long> counter =
         Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta);
     String listed = "pekko-raft.node.members = [{id = a, host = a, port = 2551}]\n";
@@ -188,7 +188,7 @@ class IdleClientGuaranteesTest {
   }
 
   /**
-   * The manual requires only that an old process still runs. Its member may be stopped or deleted.
+   * According to the manual, sleeping clients follow a moved group as long as one of its old processes still runs. That process's member may be stopped or deleted.
    */
   @ParameterizedTest
   @ValueSource(strings = {"run", "stop", "are deleted"})

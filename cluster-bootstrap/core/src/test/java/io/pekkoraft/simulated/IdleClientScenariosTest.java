@@ -39,8 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests idle ("resting") remote clients together with sessions, locks, shared credits and
- * membership changes.
+ * Tests idle ("resting") remote clients together with sessions, locks, membership changes and credits. Credits limit the pending requests of all clients in a process.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -212,7 +211,7 @@ class IdleClientScenariosTest {
   }
 
   @Test
-  void a_lock_passes_on_after_its_holders_client_was_closed_and_is_never_held_twice() {
+  void a_lock_passes_to_the_next_holder_without_overlap_when_its_client_is_closed() {
     try (ApplicationCluster cluster = kit(4, Structures::new).start()) {
       DistantGroup closed = client(cluster, "d");
       RaftHolding first = acquire(cluster, closed);
@@ -241,7 +240,7 @@ class IdleClientScenariosTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_client_that_has_long_been_cut_off_from_the_leader_sends_through_a_follower_at_once(
+  void a_client_sends_through_a_follower_at_once_if_the_leader_has_long_been_unreachable(
       boolean sleeps) {
     ApplicationTestKit kit = kit(4, Seat::new).config("pekko-raft.sleep.clients = " + sleeps);
     try (ApplicationCluster cluster = kit.start()) {
@@ -257,7 +256,7 @@ class IdleClientScenariosTest {
   }
 
   @Test
-  void a_resting_client_in_another_region_is_ready_when_asked_without_a_timeout() {
+  void a_resting_client_with_high_latency_reports_ready_within_a_zero_timeout() {
     try (ApplicationCluster cluster = kit(4, Seat::new).start()) {
       cluster.delay(ClientEnvelope.class, Duration.ofMillis(40));
       List<DistantGroup> clients = Stream.generate(() -> client(cluster, "d")).limit(MANY).toList();

@@ -164,7 +164,7 @@ final class JacksonTest {
   }
 
   @Test
-  void an_unreadable_command_is_not_sent_and_a_log_that_holds_one_is_replayed() {
+  void an_unreadable_command_is_rejected_by_the_client_and_does_not_break_replay() {
     long before = sum();
     assertThat(why(propose(new Unreadable(1, 2)))).isInstanceOf(Outcome.Rejected.class);
     assertThat(proposeUnchecked(new Unreadable(1, 2))).isInstanceOf(Outcome.Committed.class);
@@ -174,7 +174,7 @@ final class JacksonTest {
   }
 
   @Test
-  void a_command_whose_answer_has_no_binding_is_done_and_its_caller_is_told_so() {
+  void the_caller_learns_that_a_command_was_applied_even_if_its_answer_has_no_binding() {
     long before = sum();
     assertThat(why(propose(new Add(7, false))))
         .isInstanceOfSatisfying(
@@ -204,7 +204,7 @@ final class JacksonTest {
   }
 
   @Test
-  void a_member_that_lacks_a_library_to_read_a_command_stops_applying_and_does_not_diverge() {
+  void a_member_stops_applying_if_a_missing_library_makes_a_command_unreadable() {
     NeedsLibrary command = new NeedsLibrary(5);
     NeedsLibrary.IS_MISSING.set(true);
     try {

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A group elects a leader although its elections queue behind those of other groups, and the
- * replies of its majority are late.
+ * A group elects a leader although pre-vote replies arrive late, and its elections have to queue behind those of other groups.
  */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {

@@ -140,7 +140,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void a_waiter_whose_session_ends_is_not_told_that_the_lock_is_busy() {
+  void a_waiter_is_rejected_with_a_session_error_when_its_session_ends() {
     String cutOff = all.follower();
     acquire(cluster.others(cutOff).get(0), "ended");
     CompletableFuture<TypedOutcome<Optional<RaftHolding>>> waiting =

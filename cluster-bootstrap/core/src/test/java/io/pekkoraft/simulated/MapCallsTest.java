@@ -98,7 +98,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void a_key_expires_after_its_writer_and_the_leader_have_restarted_unless_it_is_put_again() {
+  void a_key_expires_across_a_leader_restart_unless_it_is_put_again() {
     String leader = all.leader();
     Duration timeToLive = Duration.ofSeconds(10);
     all.done(leader, one -> map(one).putExpiring("expires", "v", timeToLive));
@@ -117,7 +117,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void a_key_from_a_snapshot_expires_after_all_have_restarted_and_a_watch_sees_that() {
+  void a_watch_sees_a_key_expire_after_all_members_restart_from_snapshots() {
     Duration timeToLive = Duration.ofSeconds(10);
     Duration before = cluster.now();
     all.done("a", one -> map(one).putExpiring("snapshot", "v", timeToLive));
@@ -188,7 +188,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void each_call_ends_at_the_configured_timeout_or_at_that_of_its_structure() {
+  void each_call_uses_the_configured_timeout_unless_its_structure_overrides_it() {
     List<Function<RaftStructures, CompletionStage<?>>> configured =
         List.of(
             one -> map(one).get("k"),
@@ -231,7 +231,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void compare_and_set_from_zero_succeeds_while_zero_is_added_to_a_new_counter() {
+  void compare_and_set_on_a_new_counter_succeeds_despite_a_concurrent_add_of_zero() {
     for (String process : cluster.names()) {
       RaftCounter counter = all.on(process, one -> one.counter("zero at " + process));
       var set = all.ask(process, any -> counter.compareAndSet(0, 5));

@@ -63,7 +63,7 @@ final class MapCodecTest {
   }
 
   @Test
-  void an_update_that_meets_an_unreadable_value_at_its_second_attempt_is_rejected() {
+  void an_update_is_rejected_if_its_second_attempt_finds_an_unreadable_value() {
     RaftMap<String> other = structures.map("map", Codec.text());
     ask(() -> other.withTimeout(TIMEOUT).put("opens the session", ""));
     TypedOutcome<?> outcome =

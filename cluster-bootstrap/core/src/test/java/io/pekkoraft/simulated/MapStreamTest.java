@@ -127,7 +127,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_local_or_remote_stream_waits_for_the_group_and_emits_the_entries_and_then_the_changes() {
+  void a_stream_waits_for_the_group_and_then_emits_the_entries_followed_by_the_changes() {
     MEMBERS.forEach(cluster::isolate);
     List<StreamProbe<MapUpdate<String>>> streams = List.of(watch("a"), watch(REMOTE));
     cluster.elapse(Duration.ofSeconds(6));
@@ -152,7 +152,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_listing_of_several_pages_is_exact_when_complete_although_the_map_changes_meanwhile() {
+  void a_paged_listing_ends_with_the_current_content_even_if_the_map_changes_meanwhile() {
     Map<String, String> expected = new HashMap<>();
     List.of("a", "b", "c", "d", "e", "f").forEach(prefix -> putThousand(prefix, expected));
     StreamProbe<MapUpdate<String>> stream = watch("a");
@@ -229,7 +229,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_new_epoch_fails_the_stream_and_a_restarted_one_replaces_the_copy() {
+  void a_stream_fails_in_a_new_epoch_and_restarting_it_rebuilds_the_local_copy() {
     put("old", "1");
     StreamProbe<MapUpdate<String>> plain = watch(REMOTE);
     MapUpdate<String> before = plain.next();
@@ -278,7 +278,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_value_that_cannot_be_decoded_fails_the_stream_after_the_steps_before_it() {
+  void a_stream_emits_earlier_changes_before_it_fails_on_an_undecodable_value() {
     put("k", "first");
     write("config", step -> step.put("x", "second").put("y", ""));
     Codec<String> notEmpty =

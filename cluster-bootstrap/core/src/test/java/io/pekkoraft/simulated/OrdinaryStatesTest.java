@@ -97,7 +97,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void a_state_that_is_copied_for_each_change_may_have_a_bean_in_two_places() {
+  void a_copy_on_write_state_may_reference_one_bean_twice() {
     run(
         new Users(Map.of(), List.of()),
         state -> {
@@ -122,7 +122,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void a_long_that_becomes_an_integer_in_a_scala_map_is_reported_although_the_maps_are_equal() {
+  void the_check_reports_a_long_that_becomes_an_integer_in_a_scala_map() {
     assertThatThrownBy(() -> run(balances(Map.of()), state -> balances(Map.of("ann", 1L))))
         .hasMessageContaining(
             "Balances.all[*] is a java.lang.Long, and comes back as a java.lang.Integer");

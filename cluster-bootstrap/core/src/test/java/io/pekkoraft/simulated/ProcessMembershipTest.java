@@ -154,7 +154,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void a_member_that_has_missed_an_addition_does_not_report_the_removal_as_done() {
+  void an_isolated_process_cannot_confirm_the_removal_of_a_learner_unknown_to_it() {
     GROUPS.forEach(this::leader);
     cluster.isolate("c");
     assertThat(ask("a", raft -> raft.addLearner("d")).isDone()).isTrue();
@@ -165,7 +165,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void a_removal_waits_for_a_restarting_member_and_reports_it_on_timeout() {
+  void a_removal_waits_for_a_restarting_member_and_names_that_member_on_timeout() {
     GROUPS.forEach(this::leader);
     cluster.crash("c");
     cluster.elapse(Duration.ofSeconds(5));
@@ -197,7 +197,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void processes_that_all_remove_themselves_at_once_leave_one_voter_in_each_group() {
+  void one_voter_remains_in_each_group_when_all_processes_remove_themselves_at_once() {
     GROUPS.forEach(this::leader);
     Map<String, CompletionStage<MembershipReport>> reports = new TreeMap<>();
     for (String at : FOUNDERS) {

@@ -91,7 +91,7 @@ class QuietGroupDamageTest {
     assertThat(write).isInstanceOf(Outcome.Committed.class);
   }
 
-  /** The busy group has deleted the damaged events of its log before the damage is found. */
+  /** The damage also hits events of the busy group's log, but compaction has already deleted them. */
   @Test
   void a_member_that_lost_only_its_formation_events_still_votes_after_a_restart() {
     start("automatic");
@@ -129,7 +129,7 @@ class QuietGroupDamageTest {
   }
 
   @Test
-  void the_idle_member_fails_without_a_write_if_an_operator_has_to_readmit_it() {
+  void with_readmission_by_operator_the_idle_member_fails_before_its_next_write() {
     start("by-operator");
 
     damageAndWriteUntil(() -> quietRole() == RaftStatus.Role.FAILED);

@@ -182,7 +182,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void without_a_majority_all_requests_end_in_time_and_only_the_first_may_be_done() {
+  void without_a_majority_all_requests_fail_in_time_and_only_the_first_is_indeterminate() {
     List<Long> before = amounts();
     String leader = leader();
     ActorRef<ReplicatedRequest<Amounts>> actor = inOrder(leader);

@@ -230,7 +230,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void more_commands_than_one_session_holds_take_effect_once_although_the_leader_dies() {
+  void commands_in_several_sessions_take_effect_once_although_the_leader_dies() {
     long before = shared.sum();
     String leader = shared.leader();
     String follower = shared.cluster.others(leader).get(0);
@@ -262,7 +262,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_command_to_a_leader_that_is_cut_off_may_be_done() {
+  void a_command_is_indeterminate_if_its_leader_is_cut_off() {
     String leader = shared.leader();
     shared.ask(leader, new Add(1));
     shared.cluster.isolate(leader);
@@ -294,7 +294,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_command_whose_handler_has_a_bug_may_be_done() {
+  void a_command_is_indeterminate_if_its_handler_has_a_bug() {
     long before = shared.sum();
     Map.of("null", "returned null", "null reply", "Done.done()", "bug", "IndexOutOfBounds")
         .forEach(
@@ -392,7 +392,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_read_that_gets_no_answer_is_not_done() {
+  void an_unanswered_read_is_reported_as_not_done() {
     String leader = shared.leader();
     shared.cluster.isolate(leader);
     Duration soon = Duration.ofMillis(20);
@@ -503,7 +503,7 @@ final class ReplicatedStateTest {
   /** Jackson reads a small number back as an Integer, as it does in Scala's Map[String, Long]. */
   record Untyped(@JsonProperty("count") Object count) implements Ledger.Json {}
 
-  /** Two of these are never equal. */
+  /** A state that never equals its copy, because records compare arrays by identity. */
   @SuppressWarnings("ArrayRecordComponent")
   record Raw(@JsonProperty("bytes") byte[] bytes) implements Ledger.Json {}
 
@@ -554,7 +554,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_member_stops_if_its_snapshot_has_changed_a_type() {
+  void a_member_stops_applying_if_a_value_has_another_type_after_a_restore() {
     var definition =
         Replicated.of(
             "group",
@@ -610,7 +610,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_test_kit_remembers_a_key_for_ever() {
+  void the_test_kit_accepts_an_idempotency_key_that_never_expires() {
     Cluster cluster = RaftTestKit.replicating(new Ledger(), shared.cluster.system("a")).start();
     Duration forEver = ChronoUnit.FOREVER.getDuration();
     assertThat(cluster.await(cluster.ref("a", new Ledger()).askOnce("key", forEver, new Add(1))))
@@ -618,7 +618,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_command_whose_reply_cannot_be_serialized_is_done_and_says_so() {
+  void the_error_for_an_unserializable_reply_says_that_the_command_was_applied() {
     long before = shared.sum();
     RaftRequestException unbound = shared.failure("a", new Misbehave("unbound reply"));
     assertThat(unbound).hasMessageContainingAll("was applied", "serialization-bindings");
@@ -628,7 +628,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_caller_gets_a_copy_of_a_mutable_state_which_also_survives_snapshots() {
+  void changing_the_returned_state_affects_neither_the_member_nor_its_snapshot() {
     long sum = shared.ask("a", new Add(3));
     shared.call("a", ref -> ref.state(ReadConsistency.local())).all().clear();
     shared.call("a", ref -> ref.member().snapshot(LIMIT));
@@ -661,7 +661,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void members_compare_replies_but_not_their_order_or_the_text_of_exceptions() {
+  void the_comparison_of_replies_ignores_element_order_and_exception_messages() {
     try (Processes group = new Processes()) {
       group.ask("a", new Ledger.Shuffled());
       group.failure("a", new Misbehave("own message"));
@@ -678,7 +678,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void new_handlers_take_effect_when_all_members_have_them_and_an_undeclared_one_is_not_skipped() {
+  void members_stay_consistent_when_a_handler_is_added_with_or_without_a_new_version() {
     try (Processes group = new Processes()) {
       group.ask("a", new Add(1));
       group.definition = new Ledger.Careless();
@@ -728,7 +728,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void no_snapshot_is_written_of_a_state_that_cannot_be_read_back() {
+  void a_snapshot_fails_if_the_state_cannot_be_read_back() {
     var definition =
         Replicated.<Long, Object>of("x", 0L, long.class, (s, c) -> new Ledger.Unreadable(1, 2));
     ActorSystem<?> system = shared.cluster.system("a");
@@ -745,7 +745,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_test_kit_runs_the_same_class_and_finds_a_handler_that_throws_after_a_change() {
+  void the_test_kit_detects_a_handler_that_changes_the_state_and_then_throws() {
     Cluster cluster = RaftTestKit.replicating(new Ledger(), shared.cluster.system("a")).start();
     assertThat(cluster.ask("a", new Add(5))).isEqualTo(5);
     cluster.faults(Duration.ofSeconds(10));

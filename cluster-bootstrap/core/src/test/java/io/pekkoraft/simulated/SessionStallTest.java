@@ -81,7 +81,7 @@ class SessionStallTest {
   }
 
   @Test
-  void later_answers_leave_room_for_a_lost_command_and_nothing_is_refused() {
+  void later_commands_do_not_crowd_out_the_retry_of_a_lost_command() {
     RaftSession session = tallies.client().session(MINUTE);
     loseOne(session::propose);
 
@@ -105,7 +105,7 @@ class SessionStallTest {
   }
 
   @Test
-  void large_answers_leave_room_for_a_lost_command_and_few_refusals_reach_the_log() {
+  void large_replies_do_not_crowd_out_the_retry_of_a_lost_command() {
     RaftSession session = tallies.client().session(MINUTE);
     loseOne(session::propose);
 

@@ -109,7 +109,7 @@ class SingletonFaultsTest {
   }
 
   @Test
-  void the_leader_of_the_group_is_cut_off_and_the_instance_stays() {
+  void the_singleton_stays_when_a_leader_on_another_process_is_cut_off() {
     String leader = leaderElsewhere();
     cluster.isolate(leader);
     cluster.elapse(Duration.ofSeconds(4));

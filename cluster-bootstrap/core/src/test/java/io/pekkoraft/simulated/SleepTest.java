@@ -63,8 +63,7 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * A follower's reported age is frozen during sleep, so one that fell asleep stale would stay
-   * unready.
+   * The reported age of a follower's state does not change during sleep. If the follower fell asleep with a stale state, it would therefore stay unready.
    */
   @Test
   void a_follower_whose_replies_were_late_is_ready_while_it_sleeps() {
@@ -367,7 +366,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void followers_that_stop_before_the_order_to_sleep_arrives_wake_their_leader() {
+  void followers_wake_their_leader_if_they_stop_before_its_sleep_message_arrives() {
     ApplicationCluster cluster = start(kit(""));
     String leader = leader();
     cluster.hold(Sleep.class);
@@ -409,7 +408,7 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * The other follower receives this follower's pre-vote request before it hears from the leader.
+   * The woken follower asks for pre-votes, and its request reaches the other follower before the leader's next heartbeat does.
    */
   @Test
   void a_follower_whose_wake_up_is_lost_does_not_depose_the_leader() {

@@ -150,7 +150,7 @@ class SleepingFormationTest extends SleepFixture {
   /** The founder restarts at once, so the others have no time to notice its absence. */
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  void a_founder_that_loses_its_disk_in_its_sleep_leads_no_second_group(String leader) {
+  void a_founder_forms_no_second_group_if_it_loses_its_disk_while_the_group_sleeps(String leader) {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, leader);
     long epoch = member("b").epoch();
     cluster.elapse(Duration.ofSeconds(2));
@@ -193,7 +193,7 @@ class SleepingFormationTest extends SleepFixture {
     assertThat(sendersTo("a", MembersReply.class)).contains("c");
   }
 
-  /** The leader reaches the founder, but c would not notice when the founder goes away. */
+  /** Only the leader is connected to the founder, so follower c cannot notice when the founder goes away. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void a_follower_without_a_connection_to_the_founder_announces_the_group_in_time(int seed) {

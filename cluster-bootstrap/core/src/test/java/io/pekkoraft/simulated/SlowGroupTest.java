@@ -35,8 +35,7 @@ class SlowGroupTest extends SleepFixture {
   }
 
   /**
-   * If the candidate did not wait, a single slow voter would never answer, because each new term
-   * cancels the vote that it is writing.
+   * The candidate must wait for a slow voter instead of starting a new term. Each new term cancels the vote that the voter is still writing, so the voter would never answer.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -126,7 +125,7 @@ class SlowGroupTest extends SleepFixture {
   }
 
   @Test
-  void members_give_up_on_a_silent_peer_in_a_live_process_after_ten_timeouts() {
+  void members_give_up_on_a_silent_peer_after_ten_timeouts_even_if_its_process_is_alive() {
     ApplicationCluster cluster = startAsleep();
     write(leader(), ADD, LIMIT);
     cluster.hold(PeerMessage.class);

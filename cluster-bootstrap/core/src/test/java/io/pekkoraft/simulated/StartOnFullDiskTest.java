@@ -56,7 +56,7 @@ class StartOnFullDiskTest {
   }
 
   @Test
-  void a_deletion_ends_by_its_deadline_and_succeeds_when_there_is_room() {
+  void deleting_the_group_fails_on_the_full_disk_and_succeeds_once_there_is_room() {
     Tallies.MEMBERS.forEach(this::stop);
     PekkoRaft raft = PekkoRaft.get(cluster.system("a"));
     Throwable failure =

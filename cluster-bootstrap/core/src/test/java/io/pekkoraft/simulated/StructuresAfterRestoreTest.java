@@ -189,7 +189,7 @@ class StructuresAfterRestoreTest {
 
   /** A session id is a log index, so the restored group can reuse it for another session. */
   @Test
-  void a_waiting_registration_does_not_take_the_key_of_a_new_session_with_its_old_id()
+  void a_waiting_registration_does_not_mistake_a_reused_session_id_for_its_own()
       throws IOException {
     put("a", "kept");
     keepThisState(Tool.RESTORE);

@@ -246,7 +246,7 @@ final class ThrowingCodeTest {
 
   @ParameterizedTest
   @MethodSource("throwables")
-  void a_command_that_throws_can_be_skipped_also_after_a_restart(Throwable throwable) {
+  void a_throwing_command_can_be_skipped_even_after_a_restart(Throwable throwable) {
     thrown = throwable;
     broken.add("poison");
     propose("poison");
@@ -272,7 +272,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_timer_that_throws_stops_applying_until_the_code_is_corrected() {
+  void a_member_stops_applying_when_a_timer_callback_throws() {
     broken.add("timer");
     propose("start a timer");
     group.cluster.elapse(Duration.ofSeconds(1));
@@ -280,7 +280,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_session_end_callback_that_throws_stops_applying_until_the_code_is_corrected() {
+  void a_member_stops_applying_when_a_session_end_callback_throws() {
     broken.add("sessionEnded");
     group.ask(
         "a",
@@ -294,7 +294,7 @@ final class ThrowingCodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"restore", "useVersion"})
-  void a_restore_that_throws_stops_applying_until_the_code_is_corrected(String method) {
+  void a_member_stops_applying_when_a_restore_throws(String method) {
     propose("something to write");
     snapshot();
     group.cluster.elapse(Duration.ofMillis(100)); // for the log to be compacted
@@ -306,7 +306,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_store_that_throws_fails_a_snapshot_or_stops_applying() {
+  void a_throwing_commit_fails_the_snapshot_and_a_throwing_rollback_halts_applying() {
     hasStore = true;
     group.restartAll();
     propose("something to write");
@@ -327,7 +327,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_member_does_not_start_if_newest_version_throws_and_its_status_gives_the_reason() {
+  void a_member_reports_that_it_cannot_start_when_the_newest_version_method_throws() {
     broken.add("newestVersion");
     group.cluster.crash("a");
     group.cluster.start("a");
@@ -369,7 +369,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_hash_that_throws_on_one_member_is_left_out_of_the_comparison() {
+  void a_members_state_is_left_out_of_the_comparison_if_hashing_it_throws() {
     broken.add("hashOfState");
     group.cluster.on(
         "a",

@@ -114,11 +114,11 @@ final class UnwritableStateTest {
   }
 
   /**
-   * The repair needs c for its majority, so c must get the last good snapshot and the whole log.
+   * With b down, the repairing command cannot be committed without c. Member c must therefore catch up from the last good snapshot and the log after it.
    */
   @ParameterizedTest
   @CsvSource({"2000", "1"})
-  void a_member_that_needs_a_snapshot_catches_up_while_none_can_be_written(int bytes) {
+  void a_lagging_member_catches_up_although_no_new_snapshot_can_be_written(int bytes) {
     try (ThreeMembers group = new ThreeMembers(kit)) {
       group.cluster.crash("c");
       group.cluster.elapse(Duration.ofSeconds(5));

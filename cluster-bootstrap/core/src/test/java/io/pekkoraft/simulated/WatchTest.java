@@ -197,7 +197,7 @@ class WatchTest {
   }
 
   @Test
-  void a_watch_at_a_member_that_is_cut_off_ends_and_continues_elsewhere_without_loss() {
+  void a_watch_ends_when_its_member_is_cut_off_and_can_resume_elsewhere_without_loss() {
     String alone = follower();
     String leader = leader();
     FullWatcher watcher = watch(alone, new FullWatcher());
@@ -256,7 +256,7 @@ class WatchTest {
   }
 
   @Test
-  void a_watch_ends_when_the_disk_of_its_member_fails_and_continues_elsewhere() {
+  void a_watch_ends_when_its_members_disk_fails_and_can_resume_elsewhere() {
     String failing = follower();
     String leader = leader();
     FullWatcher watcher = watch(failing, new FullWatcher());
@@ -270,7 +270,7 @@ class WatchTest {
   }
 
   @Test
-  void a_watcher_that_fails_is_told_and_gets_the_whole_step_again() {
+  void a_failed_watcher_is_notified_and_receives_the_same_changes_when_it_resumes() {
     IOException thrown = new IOException("no database");
     FullWatcher watcher =
         new FullWatcher() {
@@ -299,7 +299,7 @@ class WatchTest {
   }
 
   @Test
-  void a_value_that_cannot_be_decoded_ends_the_watch_after_the_steps_before_it() {
+  void a_watch_delivers_earlier_changes_before_it_fails_on_an_undecodable_value() {
     done("b", () -> config("b").step().put("x", "second").put("y", "").commit(LIMIT));
     long revision = entries("b").revision();
     Codec<String> notEmpty =

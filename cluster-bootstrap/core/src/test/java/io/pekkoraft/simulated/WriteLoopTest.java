@@ -69,7 +69,7 @@ final class WriteLoopTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void max_requests_writes_take_effect_in_their_order_and_one_more_is_refused(boolean byMember) {
+  void writes_up_to_max_requests_are_applied_in_order_and_the_next_is_refused(boolean byMember) {
     var puts = put(opened(byMember), MAX_REQUESTS + 1, LIMIT);
 
     await(puts, LIMIT);

@@ -10,8 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Refuses the file systems of Windows, except for development. They have no POSIX permissions to
- * keep an application's data from other users, and Java cannot make a directory durable there.
+ * Rejects Windows file systems, except in development. They lack the POSIX permissions that protect an application's data from other users, and Java cannot flush their directories.
  */
 @InternalApi
 public final class PosixSupport {
@@ -29,8 +28,7 @@ public final class PosixSupport {
   }
 
   /**
-   * @throws FileSystemException if there are no POSIX permissions at the path, and they are not
-   *     waived
+   * @throws FileSystemException if the path's file system lacks POSIX permissions, unless {@link #waive} was called for it
    */
   public static void require(Path path) throws FileSystemException {
     if (!isPresent(path) && !WAIVED.contains(path.getFileSystem())) {

@@ -161,9 +161,7 @@ public final class BackupFile {
   }
 
   /**
-   * Deletes the finished or unfinished file of a backup. The file is renamed first, so that its
-   * writer cannot finish it any more, and so that {@link #deleteUnfinished} continues after a
-   * crash.
+   * Deletes the finished or unfinished file of a backup. The file of an incremental backup is renamed first. That prevents its writer from finishing it, and lets {@link #deleteUnfinished} complete the deletion after a crash.
    */
   private static void discard(Path file, Path backup) throws IOException {
     if (!Files.exists(IncrementalBackup.directoryOf(backup))) {

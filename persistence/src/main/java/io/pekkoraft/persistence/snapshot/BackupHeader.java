@@ -44,7 +44,7 @@ public record BackupHeader(
     Instant time,
     long length,
     String contentHash) {
-  /** The time of a backup that no majority has confirmed to be current. */
+  /** The placeholder for {@code time} if no majority has confirmed that the backup is up to date. */
   public static final Instant STALE = Instant.EPOCH;
 
   private static final String HEAD = "pekko-raft backup, format ";

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileList {
 
-  /** The suffix of such a snapshot's content hash, and of the name of its list file. */
+  /** The suffix of the content hash and of the file name of a snapshot that consists of files. */
   static final String SUFFIX = ".list";
 
   private static final int VERSION = 1;

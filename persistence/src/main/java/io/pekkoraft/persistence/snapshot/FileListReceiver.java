@@ -29,8 +29,7 @@ public final class FileListReceiver implements Closeable {
   private static final String SOURCE = "a received snapshot";
 
   /**
-   * Limits the pause between two requests. A skipped file has to be hashed, and the sender releases
-   * its snapshot if no request arrives.
+   * The number of bytes to skip before requesting the next part. Skipping takes time, because each skipped file is hashed, and the sender releases its snapshot if it waits too long for a request.
    */
   private static final long MAX_SKIPPED_BYTES_PER_PART = 256 << 20;
 

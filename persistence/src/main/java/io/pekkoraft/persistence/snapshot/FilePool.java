@@ -31,8 +31,7 @@ final class FilePool {
   private final Storage storage;
 
   /**
-   * Weak references, because a backup's stream is never closed if the HTTP client disconnects
-   * before the response.
+   * The open holds. They are referenced weakly, because a backup's stream is never closed if the HTTP client disconnects before the response.
    */
   private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -189,7 +188,7 @@ final class FilePool {
     holds.forEach(hold -> used.addAll(hold.names));
     for (String name : names) {
       if (isFileOutside(name, used)) {
-        storage.delete(name); // not gradually, because the store may still have the file open
+        storage.delete(name); // no gradual truncation: the state machine may have the file open
       }
     }
   }

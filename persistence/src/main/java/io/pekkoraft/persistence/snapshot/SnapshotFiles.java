@@ -334,7 +334,7 @@ public final class SnapshotFiles implements AutoCloseable {
         storage.delete(name);
       }
       if (name.startsWith(SNAPSHOT) && name.compareTo(first) < 0) {
-        // An old list would keep files that its store has deleted.
+        // Old lists are not kept as spares: they would retain files that the state machine deleted.
         if (left > 0 && !name.endsWith(DAMAGED) && !FileList.isList(name)) {
           left--;
         } else if (others.stream().noneMatch(name::startsWith)) {
@@ -354,7 +354,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return pool.hasFilesOutside(name -> name.startsWith(SNAPSHOT) && name.compareTo(first) >= 0);
   }
 
-  /** Names sort by index. */
+  /** Returns the name of a snapshot file. The index is padded, so that names sort by index. */
   static String name(long index, String suffix) {
     return SNAPSHOT + String.format(Locale.ROOT, "%019d", index) + "-" + suffix;
   }

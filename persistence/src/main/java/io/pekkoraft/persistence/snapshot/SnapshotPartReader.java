@@ -86,7 +86,7 @@ public final class SnapshotPartReader {
         && Math.min(offset + maxBytes, known.contentLength()) <= first + chunk.length;
   }
 
-  /** Files of the first version have no checksums. */
+  /** Reads a part without verifying it, because files in the oldest format have no checksums. */
   private static byte[] unverified(StorageFile data, String file, long offset, int maxBytes)
       throws IOException {
     byte[] bytes = new byte[(int) Math.max(0, Math.min(maxBytes, data.size() - offset))];

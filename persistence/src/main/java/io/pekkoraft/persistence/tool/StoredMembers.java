@@ -206,8 +206,7 @@ final class StoredMembers {
   }
 
   /**
-   * Returns null if nothing is readable, or if the log cannot be opened and logs are not being
-   * collected.
+   * Salvages a damaged log, or returns null if nothing is readable. A log that a node would refuse to open is salvaged only if logs are being collected.
    */
   private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException damage)
       throws IOException {
@@ -223,7 +222,7 @@ final class StoredMembers {
     }
   }
 
-  /** Drops the commands unless logs are being collected, because they may not fit into the heap. */
+  /** Drops the event's commands, which might not fit into the heap. They are kept only if logs are being collected. */
   private JournalEvent kept(JournalEvent event) {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;
   }

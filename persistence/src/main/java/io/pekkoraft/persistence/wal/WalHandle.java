@@ -14,8 +14,7 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current store of a directory, which changes when the store is reopened. A store that cannot
- * be opened because its disk is full is tried again until there is room. Safe for any thread.
+ * Holds the current store of a directory. Reopening replaces that store. If the disk is too full to open the store, the handle retries until there is room. Thread-safe.
  */
 public final class WalHandle {
   /** Opens the store. Blocks while the store is verified. */
@@ -72,7 +71,7 @@ public final class WalHandle {
     return !room.isDone();
   }
 
-  /** Runs the task at once, or when a full disk no longer keeps the store from being opened. */
+  /** Runs the task at once, unless the disk is too full to open the store. In that case the task waits for free space. */
   void afterWaitForRoom(Runnable task) {
     var unused = room.thenRun(task);
   }
@@ -88,8 +87,7 @@ public final class WalHandle {
   }
 
   /**
-   * Reopens a store that has detected damage, which determines the ids that have lost events. If
-   * the store is too damaged to open, an empty store replaces it.
+   * Reopens a store that has detected damage. Reopening determines which ids have lost events. If the store is too damaged to open, an empty store replaces it.
    *
    * @param setAside renames the damaged store's files before the new store is created
    */

@@ -83,8 +83,7 @@ public final class CrashImages {
   }
 
   /**
-   * Sets a function that maps each crash point to an id of the test's expectations there. Identical
-   * files are visited again only if that id differs.
+   * Sets a function that numbers the test's expectations at each crash point, for example by counting the confirmed writes. An image with the same files as an earlier one is visited again only if that number differs.
    */
   public CrashImages expectations(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;

@@ -176,7 +176,7 @@ class FileListTest {
   }
 
   @Test
-  void an_interrupted_transfer_keeps_the_files_that_the_next_snapshot_has() throws IOException {
+  void files_from_an_interrupted_transfer_are_reused_for_the_next_snapshot() throws IOException {
     assertThat(transfer(5, snapshot(5, a, b, c), 2 * LARGE + 2 * PART)).isNull();
     target.close();
     target = SnapshotFiles.open(DirectoryStorage.open(root.resolve("target")));

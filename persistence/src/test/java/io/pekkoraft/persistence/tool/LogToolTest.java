@@ -214,7 +214,7 @@ class LogToolTest {
   }
 
   @Test
-  void a_parent_of_data_directories_is_refused_with_a_list_of_them() throws IOException {
+  void the_tool_lists_the_data_directories_when_it_is_given_their_parent() throws IOException {
     for (String node : List.of("b", "a")) {
       Files.createDirectories(directory.resolve(node).resolve("journal"));
     }

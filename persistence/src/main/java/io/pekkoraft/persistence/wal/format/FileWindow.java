@@ -28,7 +28,7 @@ public final class FileWindow {
   /**
    * Makes {@code length} bytes from {@code position} available.
    *
-   * @return their index in {@link #bytes}, or -1 if the file ends before
+   * @return their index in {@link #bytes}, or -1 if the file is too short
    */
   public int load(long position, int length) throws IOException {
     if (position < start || position + length > start + filled) {

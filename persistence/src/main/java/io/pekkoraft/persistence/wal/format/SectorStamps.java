@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * unwritten sectors are zeros. A recycled segment still contains old data, so a table after its
  * header has a checksum of each old sector, called the <em>stamp</em> ({@code docs/format.md},
  * "Stamps"). A sector looks unwritten if it is all zeros or matches its stamp. Written sectors can
- * look the same by coincidence, so each batch header counts those.
+ * look unwritten by coincidence, so each batch header records how many of its sectors do.
  *
  * <p>The table is loaded lazily. Not thread-safe.
  */

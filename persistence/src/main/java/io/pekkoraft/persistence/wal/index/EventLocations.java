@@ -14,7 +14,7 @@ public final class EventLocations {
   private long highest;
   private long deletedTo;
 
-  // Parallel arrays, because a small object per event would cost more memory than all the rest.
+  // Parallel arrays, because one object per event would dominate the index's memory use.
   private long[] sequenceNrs = new long[4];
   private long[] segments = new long[4];
   private int[] offsets = new int[4];

@@ -7,8 +7,7 @@ import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import java.io.IOException;
 
 /**
- * Reads a record at the location that the index gives, and verifies that it is intact and the
- * expected one.
+ * Reads the record at an indexed location, and verifies that it is intact and has the expected id and sequence number.
  */
 public final class RecordReader {
   private RecordReader() {}

@@ -90,7 +90,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
     }
     boolean body = defect == null || scanner.hasBody(header);
     visitor.batch(header, end, body);
-    // The record count is not enough: with a wrong checksum, the records may be misplaced ones.
+    // The body's checksum must match too, because records can be intact but misplaced.
     boolean whole = visitRecords(header, defect != null) == header.records() && body;
     if (defect != null || !whole) {
       damaged(header.offset(), defect == null ? "a record is not as written" : defect);

@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
 
-  /** Simultaneous deletions by several ids can free two segments at once. */
+  /** The number of files kept for recycling. Simultaneous deletions can free two segments at once. */
   private static final int MAX_SPARES = 2;
 
   private final WalSettings settings;
   private final Storage storage;
 
-  /** Limits the cached stamp tables (half a MiB each), because few segments are recycled soon. */
+  /** The maximum number of cached stamp tables. Each takes half a MiB, and only a few segments will be recycled soon. */
   private static final int MAX_CACHED_STAMPS = 4;
 
   /** The files that are waiting to be recycled. */
@@ -77,7 +77,7 @@ final class SegmentSupply {
     }
     String kept = name + SegmentFormat.TEMPORARY_SUFFIX;
     storage.rename(name, kept);
-    // The rename must be durable before any write, or recovery would read it as the old segment.
+    // Flush the rename before reusing the file, or recovery could mistake it for the old segment.
     storage.syncDirectory();
     spares.add(new Spare(segment, kept, known));
   }

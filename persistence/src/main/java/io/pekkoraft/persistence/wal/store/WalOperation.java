@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operation that appends to the log. The writer calls {@link #compose}, flushes the batch, and
  * then calls {@link #apply} and {@link #complete}. Each step visits the batch's operations in
- * order. No call follows a {@code complete} with a failure.
+ * order. After {@code complete} has reported a failure, no other method is called.
  */
 interface WalOperation {
   /** Returns an estimate of the bytes that the operation adds to the batch. */

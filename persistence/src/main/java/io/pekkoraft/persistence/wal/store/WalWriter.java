@@ -76,8 +76,7 @@ final class WalWriter {
   }
 
   /**
-   * Queues an operation. It completes on the writer's executor, or fails at once if that has shut
-   * down.
+   * Queues an operation, which completes on the writer's executor. If the executor has shut down, the operation fails at once.
    */
   void submit(WalOperation operation) {
     backlog.added(operation.bytes());
@@ -191,7 +190,7 @@ final class WalWriter {
   }
 
   /**
-   * While no next segment can be prepared, the end of the current one is reserved for deletions.
+   * Returns whether the operation must be rejected for lack of space. While no next segment can be prepared, the end of the current segment is reserved for deletions.
    */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
@@ -281,8 +280,7 @@ final class WalWriter {
   }
 
   /**
-   * Rejects the pending operations that consume space, and keeps the others. If there are only
-   * others, it rejects those. The log is unchanged.
+   * Rejects the batch's writes and copies, and keeps its other operations, such as deletions, for another attempt. If the batch has no writes or copies, all its operations are rejected. The log is unchanged.
    */
   private void refuse(Exception cause) {
     if (!refusing) {
@@ -401,8 +399,7 @@ final class WalWriter {
   }
 
   /**
-   * Returns the exception for a closed store. Its cause is any earlier failure, which members need
-   * to detect damage.
+   * Returns the exception for a closed store. An earlier failure becomes its cause, so that members can still recognize damage.
    */
   WalClosedException closedException() {
     return new WalClosedException(storage.describe(), failure);

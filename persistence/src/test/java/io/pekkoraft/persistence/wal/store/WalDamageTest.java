@@ -115,7 +115,7 @@ class WalDamageTest {
       byte[] damaged = file(files, SEGMENT).clone();
       damaged[at] ^= (byte) (1 << (at % 8));
       if (served(with(files, SEGMENT, damaged), "bit flipped in byte " + at) < 2) {
-        // Except in the next header's sector, where stray content looks like a damaged header.
+        // The next header's sector is an exception: stray content there looks like damage.
         assertThat(at).isLessThan(end + 512);
       }
     }
@@ -155,9 +155,9 @@ class WalDamageTest {
     }
   }
 
-  /** Otherwise the segment would be deleted as a leftover of an interrupted log creation. */
+  /** A segment that counted as unused would be deleted, as a leftover of an interrupted log creation. */
   @Test
-  void a_segment_with_a_zeroed_start_and_no_store_file_is_not_treated_as_unused() {
+  void a_used_segment_is_kept_even_if_its_start_is_zeroed_and_the_store_file_is_missing() {
     Map<String, byte[]> files = new HashMap<>(someLog(true));
     files.remove(SegmentFormat.STORE_FILE);
     byte[] segment = file(files, SEGMENT).clone();

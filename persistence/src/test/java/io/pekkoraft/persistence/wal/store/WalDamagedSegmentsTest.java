@@ -150,7 +150,7 @@ class WalDamagedSegmentsTest {
     return damaged;
   }
 
-  /** Restores the last batch, without which damage could look like a torn write. */
+  /** Undoes any damage to the last batch, because damage there could look like a torn write. */
   private static byte[] withLastBatch(byte[] whole, byte @Nullable [] changed) {
     if (changed == null || changed.length < whole.length) {
       return whole;

@@ -78,7 +78,7 @@ class WalLimitsTest {
   }
 
   /**
-   * One write fills the queue, so a rejected write that was still counted would block all others.
+   * A single write fills the queue here. If a rejected write still counted towards the limit, it would block all later writes.
    */
   @Test
   void rejected_writes_no_longer_count_towards_the_queue_limit() {

@@ -158,7 +158,7 @@ class WalRecycleTest {
   /** Wiping a torn batch leaves zeros in the middle of the old content. */
   @ParameterizedTest
   @EnumSource
-  void any_sectors_may_be_lost_from_a_batch_that_overwrites_a_wiped_one(Filling filling)
+  void a_torn_batch_is_tolerated_where_an_earlier_torn_batch_was_wiped(Filling filling)
       throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     RecycledLog.Last torn = recycled.writeLast();

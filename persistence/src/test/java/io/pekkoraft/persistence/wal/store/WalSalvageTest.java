@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WalSalvageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
-  /** Stands for all unknown ids, whose only events may have been in the damaged part. */
+  /** Stands for all ids that the log does not know. Such an id may have had all its events in the damaged part. */
   private static final String UNKNOWN_IDS = "";
 
   private static byte[] segment(Map<String, byte[]> files) {
@@ -81,7 +81,7 @@ class WalSalvageTest {
    * assume that the lost record belongs in that gap.
    */
   @Test
-  void a_gap_in_one_id_does_not_hide_the_lost_event_of_another() {
+  void a_lost_event_is_detected_even_if_another_id_has_a_gap() {
     LogFixture log = new LogFixture();
     log.write("a", 1, "event a1");
     log.write("b", 1, "event b1");
