@@ -32,7 +32,7 @@ public final class Fields {
               + Integer.toUnsignedLong(length)
               + " bytes, at most "
               + max
-              + " can be");
+              + " are allowed");
     }
     if (length > remaining(input)) {
       throw new MalformedBytesException(
@@ -176,7 +176,7 @@ public final class Fields {
   public static void writeBytes(Output output, String what, byte[] bytes, int maxBytes) {
     if (bytes.length > maxBytes) {
       throw new MalformedBytesException(
-          what + " has " + bytes.length + " bytes, at most " + maxBytes + " can be");
+          what + " has " + bytes.length + " bytes, at most " + maxBytes + " are allowed");
     }
     output.writeVarInt(bytes.length, true);
     output.writeBytes(bytes, 0, bytes.length);

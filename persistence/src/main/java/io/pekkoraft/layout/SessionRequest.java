@@ -73,8 +73,9 @@ public sealed interface SessionRequest {
       }
       if (!StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
         throw new IllegalArgumentException(
-            "the key has half of a surrogate pair, which UTF-8 cannot tell from a question mark."
-                + " Do not cut a key inside a character, and encode binary keys, as with Base64");
+            "the key has half of a surrogate pair, which UTF-8 cannot tell from a question"
+                + " mark. Do not cut a key inside a character, and encode binary keys as text,"
+                + " such as Base64");
       }
       if (timeToLive.isNegative() || timeToLive.isZero()) {
         throw new IllegalArgumentException(

@@ -16,6 +16,6 @@ public final class UnsupportedVersionException extends MalformedBytesException {
             + found
             + ", but this version of pekko-raft reads "
             + (oldest == newest ? "only " + newest : oldest + " to " + newest)
-            + (found > newest ? ": upgrade this node" : ": it was written by a version too old"));
+            + (found > newest ? ": upgrade this node" : ": the format is too old"));
   }
 }

@@ -255,10 +255,10 @@ class JournalActor extends AbstractPersistentActor {
           Reason.NEEDS_READMISSION,
           "journal '"
               + persistenceId()
-              + "' is empty, but this member is not new. If this member was in the group"
-              + " before, its log and the votes it cast are lost, and it must not vote as if it"
-              + " never had: check the configured data directory, or put the lost one back; without"
-              + " it this member can only come back as a new one");
+              + "' is empty, but this member is not new. If this member was in the group before,"
+              + " its log and its past votes are lost, so it must not vote again. Check the"
+              + " configured data directory, or put the lost one back. Otherwise this member can"
+              + " only come back as a new one");
     }
   }
 
@@ -400,7 +400,8 @@ class JournalActor extends AbstractPersistentActor {
 
   private void onSaveFailed(Throwable cause) {
     LOG.warn(
-        "{}: the snapshot descriptor could not be saved, the log is kept; the next one tries again",
+        "{}: the snapshot descriptor could not be saved, so the log is kept until the next"
+            + " snapshot",
         persistenceId(),
         cause);
     saving = null;

@@ -67,7 +67,7 @@ public final class JournalSerializer extends SerializerWithStringManifest
   public Object fromBinary(byte[] bytes, String manifest) {
     if (!manifest.equals(MANIFEST)) {
       throw new MalformedBytesException(
-          "no journal record has this manifest of " + manifest.length() + " characters");
+          "a journal record has an unknown manifest of " + manifest.length() + " characters");
     }
     return JournalLayout.read(new Input(bytes));
   }

@@ -17,8 +17,8 @@ public final class Readmission {
           + " older copy. Without it this member can only come back as a new one";
 
   private static final String LOST_LOG =
-      "this member has lost a part of its log that it had acknowledged: its data directory is an"
-          + " older copy of itself, or its disk did not keep what it had confirmed. ";
+      "this member has lost a part of its log that it had acknowledged: its data directory"
+          + " was replaced by an older copy, or its disk has lost flushed data. ";
 
   private Readmission() {}
 

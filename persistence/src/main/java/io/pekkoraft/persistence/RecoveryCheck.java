@@ -63,8 +63,8 @@ public final class RecoveryCheck {
           "it has event "
               + sequenceNr
               + (lastSequenceNr == 0
-                  ? ", but neither those before it nor a snapshot in their place"
-                  : " after " + lastSequenceNr + ", what is between is missing"));
+                  ? ", but neither the earlier events nor a snapshot in their place"
+                  : " after " + lastSequenceNr + "; the events in between are missing"));
     }
     lastSequenceNr = sequenceNr;
     if (event instanceof Founded first) {

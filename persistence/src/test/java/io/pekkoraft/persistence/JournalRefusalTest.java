@@ -62,7 +62,7 @@ class JournalRefusalTest extends JournalActorFixture {
     disk.lose(7);
 
     assertThat(reopen(true).refusal(Reason.DAMAGED))
-        .contains("event 8 after 6, what is between is missing");
+        .contains("event 8 after 6; the events in between are missing");
   }
 
   @Test

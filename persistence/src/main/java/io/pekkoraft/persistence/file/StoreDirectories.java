@@ -39,10 +39,10 @@ public final class StoreDirectories {
     if (data.isBlank()) {
       throw new IllegalArgumentException(
           section
-              + ".directory is not configured: set it to a directory of this process alone, on a"
-              + " local disk, or set "
+              + ".directory is not configured: set it to a local directory that only this process"
+              + " uses, or set "
               + DATA_DIR
-              + ", in which it would be '"
+              + " to use its subdirectory '"
               + inDataDirectory
               + "'");
     }

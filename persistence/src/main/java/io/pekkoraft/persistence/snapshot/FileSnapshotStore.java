@@ -125,7 +125,7 @@ public final class FileSnapshotStore extends SnapshotStore {
         // The snapshot is intact, so do not silently fall back to an older state.
         throw intact;
       } catch (Exception unusable) {
-        LOG.warn("Snapshot [{}] of [{}] is passed over", name.file(), persistenceId, unusable);
+        LOG.warn("Snapshot [{}] of [{}] is skipped", name.file(), persistenceId, unusable);
         failure = unusable;
         attempts++;
       }

@@ -16,8 +16,8 @@ public final class SnapshotStorageException extends IOException {
             + action
             + ": "
             + cause
-            + ". Complete snapshots are kept; check the disk and its free space, then take it"
-            + " again",
+            + ". Complete snapshots are kept; check the disk and its free space, then take a new"
+            + " snapshot",
         cause);
   }
 }

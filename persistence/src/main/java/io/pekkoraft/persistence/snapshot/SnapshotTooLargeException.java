@@ -15,7 +15,7 @@ public final class SnapshotTooLargeException extends IOException {
             + ", and pekko-raft.persistence.snapshot-store.max-object-size is "
             + limit
             + " bytes: Pekko hands over a snapshot as one object, which is held in memory as a"
-            + " whole. Raise the limit and the heap, or save less; what a StateMachine of this"
-            + " library writes is streamed and has no such limit");
+            + " whole. Raise the limit and the heap, or save less. The snapshots of a pekko-raft"
+            + " StateMachine are streamed, and have no such limit");
   }
 }

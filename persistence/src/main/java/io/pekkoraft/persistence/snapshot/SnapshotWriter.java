@@ -116,7 +116,7 @@ public final class SnapshotWriter implements Closeable {
               + length
               + " bytes and hash "
               + hash
-              + ", announced were "
+              + ", but the sender announced "
               + expectedLength
               + " and "
               + expectedHash);

@@ -62,9 +62,9 @@ final class JournalCommands {
     } catch (WalException refused) {
       print(firstDamage);
       err.println(
-          "  Such a log is not opened. The next start sets all of its files aside, and the members"
-              + " in it come back as new ones, or, with pekko-raft.node.readmission = by-operator,"
-              + " take no part. Before that, "
+          "  Such a log is not opened. The next start sets all of its files aside, and the"
+              + " members in it come back as new ones. With pekko-raft.node.readmission ="
+              + " by-operator, they stay inactive instead. Until that start, "
               + (firstDamage.file().equals(STORE_FILE)
                   ? "that file can be put back from a copy of this directory: it identifies the"
                         + " store, and never changes."
@@ -79,10 +79,10 @@ final class JournalCommands {
             + " (NEEDS_REPAIR):");
     salvage.lost().forEach(id -> err.println("    " + owner(id)));
     err.println(
-        "  They come back as new members, or, with pekko-raft.node.readmission = by-operator, stay"
-            + " inactive until an operator removes them and lets them join again. Copy the"
-            + " directory before anything else. A file that is missing or was cut can be put back,"
-            + " but only before the next start, which records the loss permanently."
+        "  They come back as new members. With pekko-raft.node.readmission = by-operator,"
+            + " they stay inactive until an operator removes them and lets them join again. Copy"
+            + " the directory before anything else. A file that is missing or was cut can be put"
+            + " back, but only before the next start, which records the loss permanently."
             + (dumped ? "" : " What can still be read: log-tool dump " + directory));
   }
 
@@ -122,9 +122,9 @@ final class JournalCommands {
     TornTail tail = contents.tornTail();
     if (tail != null) {
       target.printf(
-          "  file [%s], offset %d: the last batch, up to %d bytes, was not completely written; it"
-              + " was never acknowledged. The next start cuts it off, and so does: log-tool repair"
-              + " --torn-tail %s%n",
+          "  file [%s], offset %d: the last batch, up to %d bytes, was not completely"
+              + " written; it was never acknowledged. The next start cuts it off. To do that now,"
+              + " run: log-tool repair --torn-tail %s%n",
           directory.resolve(tail.file()), tail.offset(), tail.bytes(), directory);
     }
     if (!contents.lost().isEmpty()) {

@@ -9,8 +9,8 @@ import io.pekkoraft.log.SnapshotDescriptor;
  */
 record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor descriptor) {
   static final String ADVICE =
-      "Put it back from a copy, or let the member come back as a new one: the others have what it"
-          + " acknowledged";
+      "Put it back from a copy, or let the member come back as a new one and fetch the data"
+          + " from the other members";
 
   /** Describes the consequence of losing the snapshot file. */
   String consequence() {

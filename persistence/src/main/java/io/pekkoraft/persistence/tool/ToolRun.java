@@ -242,8 +242,9 @@ final class ToolRun {
             : seen
                 + ", as far as can be seen. But there is a directory for "
                 + groups.stream().map(ToolRun::nameOf).toList()
-                + ": if this node took part there, both its log and its STARTED marker are lost."
-                + " Then do not start it, but put the directory back from where it was moved to");
+                + ": if this node was a member of such a group, both its log and its STARTED"
+                + " marker are lost. Then do not start it, but put the directory back from where"
+                + " it was moved to");
   }
 
   /**
@@ -382,7 +383,7 @@ final class ToolRun {
         failure instanceof AccessDeniedException || message.endsWith("(Permission denied)");
     if (denied) {
       String file = message.replace(" (Permission denied)", "");
-      return "no permission for [" + file + "]. Run it as the owner, or look at a copy of your own";
+      return "no permission for [" + file + "]. Run log-tool as the owner, or on a copy";
     }
     return failure instanceof FileSystemException ? failure.toString() : message;
   }

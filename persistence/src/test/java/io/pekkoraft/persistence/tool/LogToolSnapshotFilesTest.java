@@ -247,7 +247,7 @@ class LogToolSnapshotFilesTest {
       assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(result.err())
           .contains("refuses the member [" + SampleMember.persistenceId("a"))
-          .contains("neither those before it nor a snapshot in their place")
+          .contains("neither the earlier events nor a snapshot in their place")
           .contains("put snapshot-descriptors back", "pekko-raft.snapshot-plugin");
       Files.deleteIfExists(descriptors);
     }

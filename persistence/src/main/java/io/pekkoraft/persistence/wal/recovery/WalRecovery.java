@@ -190,11 +190,11 @@ public final class WalRecovery {
     }
     if (end.sealed()) {
       throw new WalDamagedException(
-          SegmentFormat.fileName(tailSegment + 1), 0, "the segment is missing, it was in use");
+          SegmentFormat.fileName(tailSegment + 1), 0, "the segment is missing but was in use");
     }
     if (end.end().equals(LogEnd.NONE) && tailSegment != 1) {
       throw new WalDamagedException(
-          SegmentFormat.fileName(tailSegment - 1), 0, "the segment is missing, it was in use");
+          SegmentFormat.fileName(tailSegment - 1), 0, "the segment is missing but was in use");
     }
     if (end.full()) {
       throw new WalDamagedException(
@@ -207,7 +207,7 @@ public final class WalRecovery {
     for (long segment : expectedSegments) {
       if (!segments.contains(segment)) {
         throw new WalDamagedException(
-            SegmentFormat.fileName(segment), 0, "the segment is missing, it was in use");
+            SegmentFormat.fileName(segment), 0, "the segment is missing but was in use");
       }
     }
     for (long segment : index.liveSegments()) {

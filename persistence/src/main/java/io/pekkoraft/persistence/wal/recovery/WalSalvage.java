@@ -121,7 +121,7 @@ public final class WalSalvage {
         segment -> {
           WalDamagedException lost =
               new WalDamagedException(
-                  SegmentFormat.fileName(segment), 0, "the segment is missing, it was in use");
+                  SegmentFormat.fileName(segment), 0, "the segment is missing but was in use");
           damage.add(lost);
         });
     findLost(hasGap || !missing.isEmpty());
@@ -318,9 +318,9 @@ public final class WalSalvage {
   /** Logs the result of the salvage. */
   void report(Set<Long> missing) {
     LOG.error(
-        "Write-ahead log [{}] is damaged: {}. These may have lost events, and are refused: {}. All"
-            + " others are served; what is still needed in damaged files is moved, and they are"
-            + " kept under names that end in .damaged.",
+        "Write-ahead log [{}] is damaged: {}. These persistence ids may have lost events,"
+            + " and are refused: {}. All others are served. Live events are copied out of the"
+            + " damaged files, which are kept under names that end in .damaged.",
         storage.describe(),
         damage().stream().map(Throwable::getMessage).toList(),
         fold.index().lost().stream().map(id -> id.isEmpty() ? "ids not known" : id).toList());

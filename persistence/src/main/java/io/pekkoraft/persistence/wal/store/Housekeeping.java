@@ -223,8 +223,8 @@ final class Housekeeping {
       }
     } catch (IOException failed) {
       LOG.warn(
-          "Write-ahead log [{}]: segment [{}] holds nothing any more, but cannot be deleted;"
-              + " it will be when the store is opened again",
+          "Write-ahead log [{}]: segment [{}] is no longer needed, but cannot be deleted"
+              + " now. It will be deleted when the store is opened again",
           storage.describe(),
           name,
           failed);

@@ -175,7 +175,7 @@ final class SegmentSupply {
               + size
               + ", and "
               + settings.freeSpaceReserve()
-              + " are to remain free");
+              + " must remain free");
     }
   }
 }

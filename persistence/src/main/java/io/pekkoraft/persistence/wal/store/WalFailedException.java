@@ -15,8 +15,8 @@ public final class WalFailedException extends WalException {
     super(
         "write-ahead log ["
             + directory
-            + "] has FAILED and takes nothing until it is opened again, by a restart of the actor"
-            + " system or WalStores.reopen: "
+            + "] has FAILED and accepts no writes until it is opened again, by a restart of the"
+            + " actor system or WalStores.reopen: "
             + cause,
         cause);
   }

@@ -17,9 +17,9 @@ public final class WalFullException extends WalException {
             + directory
             + "] cannot take further writes: "
             + (cause == null ? "the next file is not there yet" : cause.getMessage())
-            + ". Free some space of that disk, or lower"
-            + " pekko-raft.persistence.journal.free-space-reserve if more than that is free."
-            + " Members then go on by themselves",
+            + ". Free some space on that disk, or lower"
+            + " pekko-raft.persistence.journal.free-space-reserve. Members then go on by"
+            + " themselves",
         cause);
   }
 }

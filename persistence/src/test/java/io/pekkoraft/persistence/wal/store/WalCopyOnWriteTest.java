@@ -28,7 +28,7 @@ class WalCopyOnWriteTest {
       assertThat(log.write("a", 2, "two").failure())
           .isInstanceOf(WalFullException.class)
           .hasMessageContaining("No space left on device")
-          .hasMessageContaining("Free some space of that disk");
+          .hasMessageContaining("Free some space on that disk");
       assertThat(log.deleteTo("a", 1).failure()).isInstanceOf(WalFullException.class);
       log.fireTimers();
     }
