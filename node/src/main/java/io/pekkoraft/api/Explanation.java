@@ -13,7 +13,7 @@ import java.util.List;
  * @param requests what the client requests at this member are waiting for, oldest first
  * @param queues how full this member's queues are. A request that does not fit is refused with
  *     {@link Outcome.Overloaded}
- * @param votes the votes that this member recently refused or was refused, newest last
+ * @param votes the recent vote refusals that this member sent or received, newest last
  * @param changes the changes that this member has recently seen, newest last
  */
 @StableApi
@@ -30,7 +30,7 @@ public record Explanation(
    *
    * @param name {@code requests} for unanswered requests, {@code uncommitted} for the bytes that
    *     this leader has appended but not committed, {@code log} for the bytes of the log in memory,
-   *     or {@code idempotency_keys} for the bytes of those keys, if there are any
+   *     or {@code idempotency_keys} for the bytes of the stored idempotency keys, if there are any
    * @param holds the present size
    * @param limit the maximum size
    */

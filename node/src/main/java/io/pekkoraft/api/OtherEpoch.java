@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** A view that is bound to an epoch other than its client's. It rejects every request. */
+/** A view of a client, bound to an epoch that the client is not in. It rejects every request. */
 record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
 
   @Override

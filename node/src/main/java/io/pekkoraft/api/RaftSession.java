@@ -73,11 +73,9 @@ public interface RaftSession extends AutoCloseable {
   void close();
 
   /**
-   * Like {@link #close}, for a caller that waits for the end.
+   * Like {@link #close}, but lets the caller wait until the session has ended.
    *
-   * @return completes with true when the group no longer has the session, and with false if the
-   *     group has not confirmed that within the time to live after the last command. The session
-   *     expires then
+   * @return a stage that completes with true when the group has ended the session. It completes with false if no confirmation arrives within one time to live after the last command; the session then expires by itself
    */
   default CompletionStage<Boolean> closeAsync() {
     close();

@@ -37,9 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code reason} says what to do
  * @param age an upper bound on the staleness of its state: the member has applied all commands that
  *     were confirmed at least this long ago. It is null if unknown, for example before the member
- *     has caught up after a start. In a group that sleeps, the age excludes the time that the
- *     member has slept. If the leader's sleep message was delayed, at most one second of that delay
- *     counts
+ *     has caught up after a start. The leader of an idle group may tell the members to sleep, which suspends heartbeats. The time asleep does not count towards the age, and a delay of the leader's sleep message adds at most one second
  * @param version the version of the state machine that is active at {@code appliedIndex}
  */
 @StableApi

@@ -86,8 +86,7 @@ public interface StateMachine {
    *
    * <p>To change what commands do, raise this number by one and keep the old behaviour until {@link
    * #useVersion} is called. You can then restart the members one by one, and all of them switch at
-   * the same log entry. A new group switches to the newest version that all its members support
-   * before its first command.
+   * the same log entry. A new group starts with the newest version that all its members support.
    */
   default int newestVersion() {
     return 1;
@@ -105,9 +104,7 @@ public interface StateMachine {
 
   /**
    * Returns a hash of the state, or 0 for no hash, which is the default. Equal states must have
-   * equal hashes. To detect a member whose state has diverged, the members compare the results of
-   * all commands, and this hash at every 1,024th entry. Commands wait while the hash is computed,
-   * so keep it quick.
+   * equal hashes. To detect a member whose state has diverged, the members compare the results of all commands. They also compare this hash at every 1,024th entry. Commands wait while the hash is computed, so keep it quick.
    *
    * <p>To add a hash to an existing group, return 0 until {@link #useVersion} activates a new
    * version, because members with the older code have no hash.

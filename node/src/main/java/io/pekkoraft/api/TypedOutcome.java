@@ -67,10 +67,7 @@ public sealed interface TypedOutcome<A> {
   /**
    * There is no answer.
    *
-   * @param why what happened instead. It is also {@code Rejected} if a query or its answer could
-   *     not be serialized or deserialized, or if the sender could not do so with a command. It is
-   *     {@code Indeterminate} if a member could not deserialize a command, or if a command took
-   *     effect but its answer could not be serialized or deserialized
+   * @param why what happened instead. A serialization failure gives {@code Rejected} if it concerns a query, the answer to a query, or a command that was not yet sent. It gives {@code Indeterminate} if a member could not deserialize a command, or if it concerns the answer to a command that took effect
    */
   record Unanswered<A>(Outcome why) implements TypedOutcome<A> {
     @Override

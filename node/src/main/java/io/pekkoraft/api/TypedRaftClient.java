@@ -18,9 +18,7 @@ import java.util.function.Function;
  * names.propose("Ada", Duration.ofSeconds(5)).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>Each command is decoded once before it is sent, and is {@code Rejected} if that fails. So only
- * a member with another codec can meet a command that it cannot read. A codec that only encodes has
- * to throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
+ * <p>As a check, each command is decoded once before it is sent, and is {@code Rejected} if that fails. Every member with the same codec can therefore read the command. To skip the check, an encode-only codec must throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
  *
  * <p>A member's client does not wait for a leader, so first wait for {@link
  * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
@@ -83,7 +81,7 @@ public final class TypedRaftClient<C, Q, A> {
     try {
       var unused = codecs.commands().fromBytes(bytes);
     } catch (UnsupportedOperationException writesOnly) {
-      // Earlier releases never asked a client's codec to read commands, so it need not be able to.
+      // An encode-only codec is allowed, because earlier releases never decoded at the client.
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       return rejected(

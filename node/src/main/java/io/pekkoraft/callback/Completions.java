@@ -77,8 +77,7 @@ public final class Completions implements Extension {
   }
 
   /**
-   * Returns the executor for a blocking callback on a stage from {@link #handOver}. It switches
-   * threads only with direct completion, because otherwise the stage has already done so.
+   * Returns the executor for a blocking callback on a stage from {@link #handOver}. The executor switches threads only if {@code pekko-raft.direct-completion} is on. Otherwise the stage already completes on a thread that may block.
    */
   public Executor forBlocking() {
     return isDirect ? executor : Runnable::run;

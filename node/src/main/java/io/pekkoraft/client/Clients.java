@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One for each actor system. Thread-safe.
  */
 public final class Clients implements Extension {
-  /** The actor's name below {@code /system}. It cannot collide with that of a group's member. */
+  /** The actor's name below {@code /system}. No member actor can have this name. */
   static final String NAME = "pekko-raft.clients";
 
   private static final Id ID = new Id();

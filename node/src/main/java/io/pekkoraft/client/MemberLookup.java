@@ -26,9 +26,7 @@ public final class MemberLookup {
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
   /**
-   * The processes whose latest answer listed no members. If such a process is the leader, it runs
-   * 0.2.0, whose messages carry no epoch. The message alone cannot reveal that, because the counter
-   * of 0.2.0 overflows into the epoch bits on the fourth day of a term.
+   * The processes whose latest answer listed no members. A leader that answers this way runs 0.2.0, whose messages carry no epoch. Such messages cannot be recognized by their content: 0.2.0 sends a counter in the same field, and it grows into the epoch's bits on the fourth day of a term.
    */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
@@ -87,7 +85,8 @@ public final class MemberLookup {
       return;
     }
     if (answer.process().equals(leader)) {
-      withoutEpoch.clear(); // the others are no longer asked, and may only have been starting
+      // The other processes are no longer asked. Their lists may have been empty only at startup.
+      withoutEpoch.clear();
     }
     withoutEpoch.remove(answer.process());
     epochs.heard(view.epoch(), false, false);

@@ -259,7 +259,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   private void finish(R result, Outcome reported) {
-    // A skip keeps its bytes, because the leader parses them before it marks the request as taken.
+    // A SKIP request keeps its bytes, because the leader parses them before it sets `taken`.
     if (!taken.get() && kind() != LogEntry.Kind.SKIP) {
       command = NOTHING; // Frees the bytes, since the member may keep the request for a long time.
     }

@@ -148,8 +148,7 @@ final class RemoteClientActor {
    * Starts the actor.
    *
    * @param maxSent the maximum number of requests in flight
-   * @param candidates Artery addresses of processes that may have members; asked while no leader is
-   *     found
+   * @param candidates supplies the Artery addresses of processes that may have members. It is called repeatedly while no leader is known
    */
   static Handle start(
       ActorSystem<?> system,
@@ -318,7 +317,7 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  /** Tracks membership changes during a rest, so that the client can reach a member later. */
+  /** Polls the members while the client is resting, so that its member list stays current. */
   private Behavior<Object> onRefresh() {
     countRoundsOfRest();
     group.contacts().forEach(this::poll);
@@ -335,7 +334,7 @@ final class RemoteClientActor {
     group.poll(contact);
   }
 
-  /** Counts the rest towards the time without a leader, after which requests go to a follower. */
+  /** Counts the rounds that passed while the client was resting. After enough rounds without a reachable leader, requests go to a follower. */
   private void countRoundsOfRest() {
     if (isResting) {
       long rounds = (time.monotonicNanos() - countedNanos) / roundNanos;
@@ -368,7 +367,7 @@ final class RemoteClientActor {
     RemoteMember contact = group.contact(closed.process());
     if (contact != null) {
       contact.missedPolls = Math.max(contact.missedPolls, POLLS_UNTIL_SUSPECTED);
-      if (!isResting) { // resting clients take turns
+      if (!isResting) { // the PollTimer staggers the polls of resting clients
         group.pollAll();
       }
     }

@@ -48,7 +48,7 @@ final class RemoteGroup {
 
   /**
    * @param ownProcess the Artery address of the client's process
-   * @param queue holds the epoch, where other threads can read it
+   * @param queue the request queue, through which the epoch is published to other threads
    * @param endpoints how to send to a process; throws {@link IllegalArgumentException} if the text
    *     is not an address
    */
@@ -95,7 +95,7 @@ final class RemoteGroup {
     return ++round;
   }
 
-  /** Adds the rounds that have passed while the client was resting. */
+  /** Adds the polling rounds that passed while the client was idle. */
   void skipRounds(long rounds) {
     round += rounds;
     RemoteMember direct = contacts.get(leader);
@@ -214,7 +214,7 @@ final class RemoteGroup {
     return epoch != 0 && epoch != epochs.present();
   }
 
-  /** Includes outdated answers, so that the first answer after a rest cannot choose the epoch. */
+  /** Returns whether the process knows a leader in the current epoch. Outdated answers count too. Otherwise, after an idle period, the first process to answer would decide the epoch. */
   private boolean hasLeaderOfEpoch(RemoteMember contact) {
     return contact.isReachable() && isOfEpoch(contact) && contact.knowsLeader;
   }
@@ -270,10 +270,7 @@ final class RemoteGroup {
   }
 
   /**
-   * Returns whether the pending requests at this view's member should be sent elsewhere at once. A
-   * removed member reports a commit index but no term, and would hold them for an election timeout.
-   * This applies only to the journal's clients ({@code AT_LEADER}), whose requests are all
-   * idempotent.
+   * Returns whether the view comes from a removed member whose pending requests should be resent elsewhere at once. A removed member reports a commit index but no term. It would hold the requests for an election timeout. Only the journal's clients ({@code AT_LEADER}) resend, because all their requests are idempotent.
    */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
@@ -321,8 +318,7 @@ final class RemoteGroup {
   }
 
   /**
-   * A witness is not among the {@link #members}, and forwards nothing. A member in the client's own
-   * process would use the same connection as the client.
+   * Returns whether the process can forward requests to the leader. A witness cannot, and is not listed in {@link #members}. A member in the client's own process is of no use either, because it shares the client's connection to the unreachable leader.
    */
   private boolean canForward(RemoteMember contact) {
     return serves(contact)

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * ClientScheduler#handOver} before returning them to the application.
  */
 public final class RetryingClient {
-  /** The limit of the exponential backoff, which is needed as a refusal may cost a log entry. */
+  /** How often the pause after {@code Overloaded} may double. The client backs off because each refusal may cost a log entry. */
   private static final int MAX_DOUBLINGS = 3;
 
   private final ClientScheduler scheduler;
@@ -54,8 +54,7 @@ public final class RetryingClient {
   }
 
   /**
-   * Sends and retries a command with an idempotency key. Another epoch may have lost the key, so
-   * the command stays in the epoch of the first attempt that may have taken effect.
+   * Sends and retries a command with an idempotency key. Once an attempt may have taken effect, all retries are bound to that attempt's epoch, because another epoch may have lost the key.
    */
   public CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, EpochBinding epoch) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the sessions
  */
 final class SessionPool<S extends RaftSession> {
-  /** Half of the limit, so that one late answer does not hold up the commands behind it. */
+  /** The pending commands per session. This is half of what the group allows, so that one late answer does not hold up later commands. */
   private static final int COMMANDS_PER_SESSION = SessionTable.MAX_ANSWERS / 2;
 
   private final class Slot {
@@ -134,7 +134,7 @@ final class SessionPool<S extends RaftSession> {
     slot.session.close();
   }
 
-  /** Each session ends when its outstanding commands have their answers. */
+  /** Closes all sessions. Each one ends when its pending commands have been answered. */
   void close() {
     List<Slot> all;
     synchronized (this) {

@@ -9,10 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Numbers the commands of a session, and decides which of them may be sent. The group keeps every
- * answer from the lowest unanswered number on, and has limited room for them. So commands that are
- * too far ahead of that number wait here: the group would refuse them, with a log entry each time.
- * Not safe for use by several threads.
+ * Numbers the commands of a session, and decides which of them may be sent. The group stores the answers from the lowest unanswered number onwards, and has limited room for them. It would refuse a command that is too far ahead of that number, and each refusal costs a log entry. Such commands therefore wait here. Not thread-safe.
  */
 final class SessionWindow {
 
@@ -58,7 +55,7 @@ final class SessionWindow {
     return held.computeIfAbsent(number, first -> new CompletableFuture<>());
   }
 
-  /** Narrows the window to exclude a command that had no room in the group, and all later ones. */
+  /** Handles a command that the group refused for lack of room. The window shrinks to end before that command. */
   void refused(long number) {
     width = Math.max(1, Math.min(width, number - firstUnanswered()));
   }

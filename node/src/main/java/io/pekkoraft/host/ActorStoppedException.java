@@ -1,8 +1,7 @@
 package io.pekkoraft.host;
 
 /**
- * An actor that a member needs has stopped. This is created in advance for each such actor, so a
- * stack trace would only take heap.
+ * Reports that one of a member's actors has stopped. An instance is created in advance for each actor, so it has no stack trace, which would only waste heap.
  */
 final class ActorStoppedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates backups from a member's snapshots, on the dispatcher for blocking I/O. */
 final class Backups {
-  /** Opening is retried because a newer snapshot may replace the file before it is opened. */
+  /** How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the file. */
   private static final int ATTEMPTS = 5;
 
   /** Takes snapshots of the member. */

@@ -195,8 +195,7 @@ public final class Listeners implements NodeObserver {
   }
 
   /**
-   * Clears the known leader, unless this member becomes leader or returns to following in the same
-   * term.
+   * Clears the known leader, with two exceptions: this member has become the leader, or it has changed from a non-leader role to follower without a newer term.
    */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {

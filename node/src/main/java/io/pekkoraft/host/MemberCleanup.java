@@ -150,7 +150,7 @@ final class MemberCleanup {
   private Behavior<Command> onExpire() {
     try {
       requestQueue.expire();
-    } catch (RuntimeException e) { // this actor must not end before the member's
+    } catch (RuntimeException e) { // this actor must outlive the member's actor
       LOG.error("overdue requests could not be ended", e);
     }
     return Behaviors.same();

@@ -38,7 +38,8 @@ public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer election
         };
     DispatcherSelector members = DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
     Executor loop = task -> system.dispatchers().lookup(members).execute(task);
-    // Formation also uses the default dispatcher, on which elections must not depend.
+    // Forming a group also uses the default dispatcher, so those pacers measure the delay of both
+    // dispatchers. Elections must not depend on the default dispatcher.
     Executor both = task -> system.executionContext().execute(() -> loop.execute(task));
     return new Pacers(
         new Pacer(STARTS_IN_BATCH, clock, scheduler, both),

@@ -21,8 +21,7 @@ final class SnapshotBudget {
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
-   * The minimum rate under load. It keeps waits short, because {@link #hurry} does not interrupt a
-   * wait.
+   * The lowest rate that may be configured for use under load. A lower rate would cause long waits, which {@link #hurry} cannot interrupt.
    */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
 
@@ -107,14 +106,13 @@ final class SnapshotBudget {
   }
 
   /**
-   * Suspends the limit under load while a member stops, because its snapshot writer needs a thread
-   * that throttled writers may occupy.
+   * Suspends the limit under load while a member stops. Its snapshot writer needs a thread in order to stop, and the throttled writers of other members may occupy all threads.
    */
   void memberStops() {
     stopping.incrementAndGet();
   }
 
-  /** Must be called once for each {@link #memberStops}, before or after it. */
+  /** Ends the suspension by {@link #memberStops}. The two calls must be paired, but may come in either order. */
   void writerEnded() {
     stopping.decrementAndGet();
   }

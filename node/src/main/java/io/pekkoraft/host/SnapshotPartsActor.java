@@ -84,8 +84,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
   /**
-   * The parts received during the pause. Their rejections are delayed, because the sender would
-   * retry immediately.
+   * The snapshot of each part that arrived while this actor was pausing for a full disk. The parts are rejected only after the pause, because the sender retries a rejected part immediately.
    */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
@@ -93,7 +92,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   private Set<Long> needed = Set.of();
 
-  /** The last snapshot logged as unreadable. This avoids repeated warnings until it is replaced. */
+  /** The last snapshot that was logged as unreadable, so that each snapshot causes only one warning. */
   private @Nullable SnapshotDescriptor unreadable;
 
   private @Nullable SnapshotWriter writer;

@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the state machine: applies committed entries in order, answers their requests, and writes
  * and restores snapshots. It has its own dispatcher, because the state machine may be slow or block
- * on the disk. {@link StateMachinePort} sends the commands, and does not run the state machine
- * itself while any are pending.
+ * on the disk. {@link StateMachinePort} sends tasks to this actor. The port may also run small tasks directly, but only while this actor has none pending.
  */
 final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
 
@@ -116,7 +115,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * @param toSend whether another member needs it
+   * @param toSend whether the snapshot is for another member
    */
   record TakeSnapshot(ActorRef<Supplier<NodeCommand>> writer, boolean toSend) implements Command {
     @Override
@@ -127,7 +126,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** A snapshot for another member, which cannot read a list of files. */
+  /** Takes a snapshot as a single stream, for a member that cannot receive a list of files. */
   record TakeStream(ActorRef<Supplier<NodeCommand>> writer) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
@@ -163,7 +162,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   /** The time slice for reads, after which queued commands run. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A slower read is logged, provided that it took over twice as long as the last logged one. */
+  /** The threshold for logging a slow read. After the first warning, a read is logged only if it takes over twice as long as the last logged read. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ActorContext<Command> context;
@@ -173,7 +172,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final ActorRef<NodeCommand> node;
   private final LongSupplier monotonicNanos;
 
-  /** Commits do not share the snapshot writer, where an export may take minutes. */
+  /** Completes commits of the store. The snapshot writer cannot do that, because a snapshot may occupy it for minutes. */
   private final BackgroundWorker committer;
 
   private final BackgroundReads slowReads;

@@ -87,7 +87,7 @@ final class StateMachinePort {
   /** Asks the state machine whether it is fast. If it throws, returns the safe default of false. */
   static boolean appliesQuickly(StateMachine stateMachine) {
     if (stateMachine instanceof SlowQueries) {
-      return false; // its actor captures views whenever a read has ended
+      return false; // the actor uses the state machine whenever a background read ends
     }
     return UserCode.call(
         stateMachine::appliesQuickly,
@@ -139,8 +139,7 @@ final class StateMachinePort {
   }
 
   /**
-   * The first entry always goes to the actor, because applying it also serializes the initial
-   * state.
+   * Returns whether the task may run on the member's thread. The first entry always goes to the actor, because applying it also serializes the initial state.
    */
   private boolean runsDirectly(StateMachineActor.Command command) {
     return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;

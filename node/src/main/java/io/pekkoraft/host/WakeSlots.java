@@ -3,8 +3,7 @@ package io.pekkoraft.host;
 import java.util.function.IntSupplier;
 
 /**
- * Lets the sleeping leaders of a process wake together, by ending long sleeps a little early. Their
- * heartbeats then share frames, and the threads of all processes wake once for many groups.
+ * Aligns the rare heartbeats of the sleeping (idle) leaders in a process, by ending long sleeps a little early. The heartbeats then share network frames, and each thread wakes once for many groups.
  *
  * @param members how many members the process has at present
  */

@@ -230,8 +230,7 @@ public final class Applier {
   }
 
   /**
-   * Advances past an entry that the store already includes. Its request dates from before this
-   * start, or from a lost log.
+   * Advances past an entry that the store already includes. The entry is not applied again, so a request that waits for it gets no result.
    */
   private void advancePastStored(LogEntry entry, @Nullable ClientRequest request) {
     appliedIndex = entry.index();
@@ -265,7 +264,8 @@ public final class Applier {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
-        // Commit under this group's identity now: the matching entry may be compacted later.
+        // If an earlier incarnation of the group wrote the store, commit it under the new identity
+        // now. The log entry that proves the store valid may be compacted later.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }

@@ -5,8 +5,7 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * Decides which component changes a group's members and chooses its leader, and whether the group
- * may sleep or be paced.
+ * Decides which component changes a group's members and chooses its leader. It also decides whether the group may sleep when idle, and whether its starts and elections are staggered with those of other groups.
  *
  * <p>The settings of the autopilot and of leader spreading apply to a whole process. The policy
  * filters them for each group, so that each decision has one owner and components do not undo each
@@ -26,12 +25,11 @@ public enum GroupPolicy {
   /** A journal partition that all members store. The autopilot manages its members. */
   PARTITION,
 
-  /** A journal partition whose members are managed by the placement. */
+  /** A journal partition that only some nodes store. The journal's placement table determines its members. */
   PLACED_PARTITION,
 
   /**
-   * The group with the placement table. The autopilot chooses the voters, but removes nobody: a
-   * node needs its member of this group to give up its replicas.
+   * The group that holds the journal's placement table. The autopilot chooses the voters, but removes no member, because a node can give up its partitions only while it is a member of this group.
    */
   PLACEMENT;
 

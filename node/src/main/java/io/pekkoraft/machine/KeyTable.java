@@ -42,7 +42,7 @@ final class KeyTable {
 
   private static final int MIN_BUCKETS = 4;
 
-  /** A larger table gets longer buckets, because rehashing it would stall the state machine. */
+  /** The maximum number of buckets. Beyond it, the buckets grow instead, because rehashing so many rows would stall the state machine. */
   private static final int MAX_BUCKETS = 16_384;
 
   private static final int GROWTH = 16;
@@ -57,7 +57,7 @@ final class KeyTable {
           .thenComparingLong(row -> field(row, INDEX));
 
   /**
-   * The first command with a key.
+   * The record of the first command that used a key.
    *
    * @param result null if the command is skipped
    */

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * and checks that the commit belongs to this group and this log. Used by the thread of the {@link
  * Applier}.
  *
- * <p>A store of another incarnation is never overwritten, because it may hold the only copy of
- * writes that a recovery has lost.
+ * <p>A store that was written before the group was recovered, restored or formed again belongs to another <em>incarnation</em> of the group. It is never overwritten, because it may hold the only copy of some writes.
  */
 final class OwnStore {
   private final DurableState state;
@@ -214,7 +213,7 @@ final class OwnStore {
     return lost;
   }
 
-  /** A damaged store may be the only copy, so it stays until a snapshot can take its place. */
+  /** Moves a damaged store aside, but only if a readable snapshot can replace it, because the store may be the only copy. */
   void setAsideIfDamaged(SnapshotDescriptor replacement, SnapshotFileAccess files)
       throws IOException {
     finishBackgroundCommit();
@@ -222,7 +221,7 @@ final class OwnStore {
       var file =
           new SnapshotFile(replacement.file(), replacement.length(), replacement.contentHash());
       try {
-        files.open(file).close(); // verifies it: it may share the damaged file
+        files.open(file).close(); // verifies the snapshot, which may share a damaged file
       } catch (IOException e) {
         throw new StateLostException("its store is damaged, and the snapshot cannot be read: " + e);
       }

@@ -44,9 +44,7 @@ public final class SessionTable {
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
-   * Extra capacity above {@link #MAX_BYTES} that only sessions may use, once the log has recorded
-   * an epoch. A second reserve of this size is kept for the lowest unanswered command of each
-   * session.
+   * Extra capacity above {@link #MAX_BYTES} for sessions, which idempotency keys cannot use. A second reserve of this size is kept for the lowest unanswered command of each session. Both reserves take effect once the log has recorded an epoch.
    */
   static final long RESERVED_BYTES = 8L << 20;
 
@@ -124,7 +122,7 @@ public final class SessionTable {
   /** The part of {@link #bytes} that the results take. */
   private long resultBytes;
 
-  /** Not replicated. It only prompts the leader to enable the reserves. */
+  /** Whether a request was refused for lack of space. The flag is not replicated; it only prompts the leader to enable the reserves. */
   private boolean hasRefused;
 
   /** Returns whether this instance has rejected a request for lack of space. */
@@ -349,8 +347,7 @@ public final class SessionTable {
   }
 
   /**
-   * A client acknowledges answers in order, so its lowest unanswered command is admitted even if
-   * the session is full. Otherwise the space could never be freed.
+   * Returns whether the answer to a command can be stored. The lowest unanswered command is admitted even if its session is full. A client acknowledges answers in order, so without that command it could never free any space.
    */
   private boolean hasRoom(
       Session session, long number, long reserve, @Nullable VaryingResults varying) {

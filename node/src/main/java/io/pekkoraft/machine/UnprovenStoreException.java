@@ -52,8 +52,7 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns whether the store's last entry may still be committed. An entry of the current term was
-   * written by this incarnation, so no later entry can be in the store.
+   * Returns whether the store's last entry may still be committed. That is impossible once an entry of the current term is committed, because all later entries come from this incarnation.
    */
   public boolean mayBeProvenLater(NodeState state) {
     long committed = state.commitIndex();

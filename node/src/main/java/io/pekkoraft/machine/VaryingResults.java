@@ -1,10 +1,7 @@
 package io.pekkoraft.machine;
 
 /**
- * Implemented by a state machine whose equal results may have different bytes and sizes on
- * different members, as the output of a serializer may. No replicated decision must depend on those
- * bytes. So {@link ResultHashes} compares a digest, and the {@link SessionTable} admits commands
- * without regard to the sizes of the results that it keeps.
+ * Implemented by a state machine whose members may encode the same result differently, for example because they use a serializer. Replicated decisions must not depend on those bytes or their length. So {@link ResultHashes} compares a digest, and the {@link SessionTable} ignores the sizes of stored results when it admits commands.
  */
 public interface VaryingResults {
 

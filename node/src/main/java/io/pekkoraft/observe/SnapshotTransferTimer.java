@@ -63,7 +63,7 @@ public final class SnapshotTransferTimer {
       present.throughBytes = Math.max(present.throughBytes, part.offset() + part.bytes().length());
     } else if (message instanceof InstallSnapshotReply reply && reply.done()) {
       Transfer ended = ofAnswers.remove(peer);
-      if (ended != null // otherwise the follower did not need the snapshot
+      if (ended != null // a follower that needs no snapshot replies "done" early
           && ended.index == reply.snapshotIndex()
           && ended.throughBytes >= ended.bytes) {
         observer.snapshotMoved(

@@ -82,13 +82,9 @@ public final class Handlers<S> {
    * Begins the command handlers of the next version, for a rolling upgrade. The handlers before the
    * first call of this method are version 1.
    *
-   * <p>The group changes to a version when all members know it, and all members change at the same
-   * command. Until then, a command that has an earlier handler is applied by the earlier handler,
-   * and a command that is new in that version waits, and fails when its timeout ends. A class that
-   * gets its first handler here is new, even if an earlier handler serves its interface.
+   * <p>The group switches to a version when all members support it, and all members switch at the same log entry. Until then, existing commands use their earlier handlers. A new command waits for the switch, and fails if its timeout ends first. A command counts as new if its class gets its first handler in this version, even if an earlier handler matches one of its interfaces.
    *
-   * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
-   * new group uses the newest version that all its members know from its first command on.
+   * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A new group starts with the newest version that all its members support.
    *
    * @param next 2 in the first call, 3 in the second, and so on
    * @throws IllegalArgumentException if {@code next} is any other number
@@ -124,8 +120,7 @@ public final class Handlers<S> {
 
   /**
    * Returns the first version with a handler for the command's most specific type, or 0 if it has
-   * no handler. Members of earlier versions may lack its class, even if they have a handler for its
-   * interface.
+   * no handler. An earlier handler for one of its interfaces does not count, because members of that version may lack the command's class.
    */
   int versionNeededBy(Object command) {
     Entry<S, ?> found = null;

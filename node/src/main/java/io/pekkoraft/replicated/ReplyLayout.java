@@ -69,8 +69,7 @@ final class ReplyLayout {
 
   /**
    * Returns the hash by which members compare replies. It ignores the order of the bytes, because
-   * serializers write equal sets and maps in different orders. It also ignores the text of a
-   * failure, which comes from an exception, and a value that may be compressed on some member.
+   * serializers write equal sets and maps in different orders. For a failure, only its kind counts, because the text comes from an exception. The same holds for a value that some member may have compressed.
    */
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {

@@ -7,8 +7,7 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Makes the replicated states of a test's actor system check their serializer at each command.
  *
- * <p>The state is compared with its copy, and not replaced by it, so that a lost field is named
- * even if no command of the test depends on it.
+ * <p>The state is compared with its deserialized copy. This reveals a lost field even if no command of the test depends on that field.
  */
 @InternalApi
 public final class StrictStates extends Setup {

@@ -38,13 +38,13 @@ import org.slf4j.event.Level;
 public final class LeaderSpreader implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
 
-  /** Covers a member that stops before it answers. Transfers end within an election timeout. */
+  /** How long to wait for a transfer's outcome. It matters only if the member stops before it answers, since transfers end within an election timeout. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
   /** The limit of the exponential backoff after failed transfers to a process. */
   private static final int MAX_DOUBLINGS = 6;
 
-  /** Guesses are forgotten after this many {@code steady-for} periods without a leader change. */
+  /** The speculative transfers ("guesses", see {@link SpreadRule}) may be repeated after this many {@code steady-for} periods without a leader change. */
   private static final int RESTING_PERIODS = 6;
 
   private static final ExtensionId<LeaderSpreader> ID =
@@ -142,13 +142,13 @@ public final class LeaderSpreader implements Extension {
     leaderChangedNanos = now;
     pause(former, settings.steadyFor());
     forgetOldHandovers(now);
-    // Spreading never moves such a recent leadership, so the process must have lost it.
+    // A process never passes on a leadership that it has just received, so it must have lost it.
     if (recent.stream().anyMatch(one -> one.group().equals(group) && one.to().equals(former))) {
       backOff(group, former, "did not keep the leadership");
     }
   }
 
-  /** Drops old handovers, and resets the failure count of a process that has kept them all. */
+  /** Drops old handovers. A process that has kept every leadership it received gets its failure count reset. */
   private void forgetOldHandovers(long now) {
     while (!recent.isEmpty()
         && now - recent.element().atNanos() >= settings.steadyFor().toNanos()) {
@@ -207,7 +207,7 @@ public final class LeaderSpreader implements Extension {
     return move.isPresent();
   }
 
-  /** Begins a transfer. The last survey may be seconds old, so the target is checked again. */
+  /** Begins a transfer. The list of suitable successors may be seconds old, so the target is checked again. */
   private void begin(Pool pool, SpreadRule.Move move) {
     SpreadMember member = Objects.requireNonNull(pool.members.get(move.group()));
     NodeId to = move.target().node();
@@ -232,7 +232,7 @@ public final class LeaderSpreader implements Extension {
             .thenAccept(result -> ended(pool, move, result));
   }
 
-  /** Handles a transfer's outcome. Backs off after an abort, which delays requests for nothing. */
+  /** Handles a transfer's outcome. Backs off after an aborted transfer, because each attempt delays requests. */
   private synchronized void ended(Pool pool, SpreadRule.Move move, TransferOutcome outcome) {
     isTransferring = false;
     NodeId to = move.target().node();

@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which leadership a process hands to which other process. A process knows only the groups
- * that it hosts, so it cannot compare its total load with that of another. In return, the rule
- * needs no coordinator and no messages. There are two kinds of move:
+ * Decides which leadership a process hands to which other process. The rule uses only the groups that the process hosts. It therefore needs no coordinator and no messages, but it cannot compare the total loads of two processes. There are two kinds of move:
  *
  * <ol>
  *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all
@@ -27,7 +25,7 @@ import java.util.Set;
  * </ol>
  */
 final class SpreadRule {
-  /** Keeps a sum of fractions that is a whole number from being rounded up. */
+  /** The tolerance for floating-point error, so that a share such as 3.0000001 is not rounded up to 4. */
   private static final double ROUNDING_ERROR = 1e-6;
 
   /**
@@ -80,9 +78,7 @@ final class SpreadRule {
   }
 
   /**
-   * Returns a move within the set to the target, if it leads fewer groups. The gap counts only
-   * groups that the target could take. The target may not run the others, in which case it would
-   * see the opposite gap and hand the leadership back.
+   * Returns a move of one of the set's groups to the target, if the target leads fewer groups than this process. Only groups that the target could take over count as led by this process. The target may not know of the remaining groups. If those counted, the target could conclude that it leads too many, and hand the leadership back.
    */
   private static Optional<Move> move(List<GroupView> set, NodeId to) {
     List<GroupView> movable =

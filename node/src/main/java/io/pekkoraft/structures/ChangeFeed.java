@@ -105,10 +105,7 @@ final class ChangeFeed {
   }
 
   /**
-   * Ends the session if the member has stopped applying entries. Called after each committed
-   * keep-alive. A follower with a failed or blocked state machine still forwards commands, so the
-   * session would otherwise survive while its waiters and key holders miss all changes. The member
-   * is probed only if it lags or a poll has failed.
+   * Ends the session if the member has stopped applying entries. Called after each committed keep-alive. A follower with a failed or blocked state machine still forwards keep-alives. Without this check, the session would survive although its waiters and key holders see no more changes. The member is probed only if it lags or a poll has failed.
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
@@ -117,7 +114,7 @@ final class ChangeFeed {
     if (!isBehind || readLoops.isEmpty()) {
       return;
     }
-    // An outage of the group that lasts this long ends the session anyway.
+    // Wait for at least the time to live. A longer outage would end the session anyway.
     Duration patience = Collections.max(List.of(READ_TIMEOUT, structures.timeToLive()));
     var unused =
         structures
@@ -174,8 +171,7 @@ final class ChangeFeed {
   }
 
   /**
-   * Also wakes the waiters in a new epoch, where the index of the last change may be lower or
-   * unchanged.
+   * Wakes the waiters if the index of the last change or the epoch differs from the previous poll. A new epoch may have a different state at the same index.
    */
   private void polled(long changed) {
     long epoch = origin.client().epoch();

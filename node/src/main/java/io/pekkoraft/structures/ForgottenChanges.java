@@ -6,8 +6,7 @@ import java.util.Map;
 
 /**
  * Records, for each map, the revision up to which its changes have been dropped from the history.
- * This keeps a busy map from ending the watches of a quiet one. Advancing idle watchers would not
- * be enough, because one burst of writes can replace the whole history between two reads.
+ * A watch ends when changes that it needs were dropped. All maps share one history, so without this record a burst of writes to one map would end the watches of all others.
  *
  * <p>Only queries use this, and snapshots do not contain it. A member that has restored a snapshot
  * assumes that every map had changes among the dropped ones.
@@ -18,16 +17,16 @@ final class ForgottenChanges {
   /** Oldest revision first. */
   private final Map<String, Long> byMap = new LinkedHashMap<>();
 
-  /** Applies to all maps that are not listed. */
+  /** The revision of the last dropped change that is assumed for maps missing from {@link #byMap}. */
   private long ofOtherMaps;
 
-  /** Changes of any map may have been dropped up to this revision. */
+  /** Records that changes of any map may have been dropped up to this revision. */
   void allUpTo(long revision) {
     byMap.clear();
     ofOtherMaps = revision;
   }
 
-  /** Called in the order of revisions. */
+  /** Records that a change was dropped. Must be called in the order of revisions. */
   void dropped(String key, long revision) {
     String map = mapOf(key);
     byMap.remove(map);

@@ -8,10 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holdings of one {@link RaftStructures}, and its requests for further ones. Thread-safe.
+ * The locks and keys that one {@link RaftStructures} holds, and its pending requests for more. Thread-safe.
  *
- * <p>A holding is added before its request is answered with it. So after {@link #close} has ended
- * all requests, every holding that the application has or will get is known here.
+ * <p>Each holding is registered here before the application receives it. So once {@link #close} has ended all requests, no holding of the application can be missing.
  */
 final class Holdings {
   private final Set<HoldingRequest> requests = new LinkedHashSet<>();

@@ -46,10 +46,7 @@ public final class LeaderLatch implements AutoCloseable {
   public interface Listener {
 
     /**
-     * This process is now the leader, for as long as {@code leadership} is held. {@link #lost} is
-     * not called before this method has returned, so work that runs inside this method must stop at
-     * {@link RaftHolding#lost}. If you release {@code leadership}, the next candidate becomes the
-     * leader, and {@link #lost} is not called.
+     * This process is now the leader, for as long as {@code leadership} is held. The listener's {@link #lost} is not called until this method has returned. Work that runs inside this method must therefore stop when the stage {@link RaftHolding#lost} completes. If you release {@code leadership}, the next candidate becomes the leader, and the listener is not notified.
      */
     void elected(RaftHolding leadership);
 
@@ -117,7 +114,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
   }
 
-  /** Notifies the listener before releasing the lock, because it may have started work. */
+  /** Gives up the leadership. The listener may have started work, so it is notified before the lock is released. */
   private void resign(RaftHolding won) {
     won.lose();
     structures.schedule(structures.timeToLive(), won::abandon); // in case the listener blocks

@@ -67,7 +67,7 @@ final class LockedWork<T> {
   }
 
   /**
-   * Makes an indeterminate outcome definite: the work has not run, even if the lock was granted.
+   * Replaces an indeterminate outcome of the acquisition with a definite failure. The lock may have been granted, but the work has certainly not run.
    */
   private Outcome notStarted(Outcome why) {
     if (!(why instanceof Outcome.Indeterminate unknown)) {

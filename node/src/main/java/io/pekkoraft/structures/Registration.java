@@ -62,8 +62,7 @@ final class Registration {
   }
 
   /**
-   * Puts the key if it has the given revision. Waits for the answer beyond the caller's deadline,
-   * because removing a key that was put too late requires its new revision.
+   * Puts the key if it has the given revision. The answer is awaited even after the caller's deadline: a key that was put too late must be removed again, which requires the revision from the answer.
    *
    * @return a stage that yields true if the key had a different revision
    */

@@ -27,8 +27,7 @@ record Rules(int version) {
   }
 
   /**
-   * Returns the time that applies after an owner repeats a request. Requests can be reordered, and
-   * the owner relies on the longest one, so since version 2 a request never shortens the time.
+   * Returns the expiry time or time to live after an owner has repeated a request. Since version 2, a request never shortens it, because requests can be reordered and the owner relies on the longest time that it asked for.
    */
   long renewed(long beforeNanos, long askedNanos) {
     return version < 2 ? askedNanos : Math.max(beforeNanos, askedNanos);

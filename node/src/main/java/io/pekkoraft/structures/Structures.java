@@ -33,9 +33,7 @@ import org.apache.pekko.annotation.InternalApi;
  * RaftGroup group = PekkoRaft.get(system).start("shared", state);
  * }</pre>
  *
- * <p>Your own state machine can contain an instance instead, so that one group serves both. It must
- * then use time, and pass on the commands and queries for which {@link #owns} is true, all timers
- * and all ends of sessions. It must also include the instance in its snapshot; {@link #restore}
+ * <p>Your own state machine can contain an instance instead, so that one group serves both. It must then return true from {@code usesTime}, and forward all calls of {@code timer} and {@code sessionEnded}. It must forward the commands and queries for which {@link #owns} is true. It must also include the instance in its snapshot; {@link #restore}
  * reads exactly the bytes that {@link #writeSnapshot} wrote. The contained instance stays at
  * version 1 until you call {@link #useVersion}.
  */
@@ -112,14 +110,9 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Sets the version of the rules by which commands are applied. Compared with version 1, version 2
-   * refuses another number of permits while a lock has holders, lets no request shorten a grant,
-   * understands releases that name their token, and keeps answers small.
+   * Sets the version of the rules by which commands are applied. Version 2 differs from version 1 in four ways: the number of permits is fixed while a lock has holders, a request never shortens a grant, a release can name its token, and answers are smaller.
    *
-   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and
-   * call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Do
-   * not pass version 2 for one of your versions that was already in force with an older release of
-   * this library: the log would be replayed by other rules than it was written by.
+   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Your existing versions must keep mapping to 1. Otherwise old log entries would be replayed under different rules.
    */
   @Override
   public void useVersion(int version) {
@@ -281,8 +274,7 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Removes all keys and locks. A state machine that contains this one calls it when it restores a
-   * snapshot that was written before it contained structures.
+   * Removes all keys and locks. An enclosing state machine calls this method when it restores an old snapshot that has no structures.
    */
   public void clear() {
     replace(

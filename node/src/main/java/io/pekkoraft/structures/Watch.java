@@ -20,8 +20,7 @@ import org.slf4j.event.Level;
  * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher
  * sequentially, on an executor whose threads may block.
  *
- * <p>A watch resumes by itself unless the watcher handles failures, because older watchers would
- * otherwise discard their state at every network cut.
+ * <p>By default, a watch resumes by itself when the group was unavailable. Watchers that do not override {@code failed} would otherwise have to discard their state after every network outage.
  */
 final class Watch<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -36,7 +35,7 @@ final class Watch<V> {
   /** The watcher has handled all changes up to this revision. */
   private long after;
 
-  /** A watch that is resumed and fails again in the same way is logged once. */
+  /** Identifies the last logged failure, so that a resumed watch does not warn about it again. */
   private String lastLogged = "";
 
   private volatile boolean isCancelled;
@@ -106,7 +105,7 @@ final class Watch<V> {
     }
   }
 
-  /** If a value cannot be decoded, the steps before it are still delivered. */
+  /** Delivers a batch. If a value cannot be decoded, the changes of earlier revisions are still delivered. */
   private void onBatch(WatchReader.Batch batch) {
     List<RaftEntry<V>> changes = new ArrayList<>();
     for (Item item : batch.items()) {

@@ -45,7 +45,7 @@ public final class WatchReader {
   public sealed interface Result {}
 
   /**
-   * @param items the changes of complete steps, in order; empty if nothing has changed for a while
+   * @param items the changes, in order, and never only a part of one revision; empty if nothing has changed for a while
    * @param revision the last revision that the batch covers
    */
   public record Batch(List<Item> items, long revision) implements Result {}
@@ -59,8 +59,7 @@ public final class WatchReader {
   /**
    * The source of the changes.
    *
-   * @param isHere whether the local state machine both answers {@code client} and signals {@code
-   *     changes}
+   * @param isHere whether this process has a member, which then answers the reads and signals the changes
    * @param changes given a prefix, completes with true when a key with that prefix may have changed
    * @param executor completes the results
    */
@@ -124,7 +123,8 @@ public final class WatchReader {
 
   /** Waits for the changes after a revision, but only for a few election timeouts. */
   public CompletionStage<Result> next(long after) {
-    CompletableFuture<Boolean> change = origin.changes().apply(watched); // before the read
+    // Subscribe before reading, so that no change is missed.
+    CompletableFuture<Boolean> change = origin.changes().apply(watched);
     long askedNanos = time.monotonicNanos();
     return read(after, recent)
         .thenCompose(

@@ -78,7 +78,7 @@ public final class TimeAndChance extends Setup {
     return random;
   }
 
-  /** Returns a random id for one start of a process or member. It is never 0, which means none. */
+  /** Returns a random id for one start of a process or member. It is never 0, because 0 stands for a missing id. */
   public long newBootId() {
     long bootId;
     do {

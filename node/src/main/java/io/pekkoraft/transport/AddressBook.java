@@ -35,7 +35,7 @@ public final class AddressBook {
   }
 
   /**
-   * Returns the configuration with the missing addresses of joined members filled in, where known.
+   * Returns a copy of the configuration in which each joined member without an address gets its address from this book, if the book has one.
    */
   public Configuration completed(Configuration members) {
     return members.withAddresses(

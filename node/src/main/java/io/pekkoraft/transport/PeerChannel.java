@@ -36,7 +36,7 @@ final class PeerChannel {
   /** Whether the other end has closed a connection since the process was last reached. */
   private boolean wasClosed;
 
-  /** Kept until the process is reached again, because an address may refuse only briefly. */
+  /** Whether the peer's host has refused a connection after closing one. The flag stays set until the process is reached again, because the host itself may disappear soon after. */
   private volatile boolean refuses;
 
   private @Nullable Attempt attempt;
@@ -322,7 +322,8 @@ final class PeerChannel {
       if (monitored != null) {
         PeerChannel.this.closed(monitored);
       } else {
-        // The host of a frozen process accepts connections, and closes them when the process dies.
+        // The OS accepts connections even for a frozen process, and closes them when it dies.
+        // So an accepted connection counts as closed by the peer, even without a handshake.
         wasClosed |= isAccepted && attempt == this;
         end(reason);
       }

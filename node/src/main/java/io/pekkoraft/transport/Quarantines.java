@@ -91,7 +91,7 @@ final class Quarantines {
     }
   }
 
-  /** A peer repeats its notice for every message that it drops, so only the first is logged. */
+  /** Records a quarantine and logs it once. A peer repeats its quarantine notice for every message that it drops. */
   private synchronized void add(UniqueAddress peer, String what, String toRestart) {
     String process = peer.address().toString();
     Quarantine known = byProcess.get(process);
@@ -120,9 +120,7 @@ final class Quarantines {
   }
 
   /**
-   * Probes for a restarted process. Artery silently quarantines a process that has shut down
-   * gracefully, and then drops all messages to its address except those to an actor selection. Such
-   * a message lets Artery discover the restarted process, which may never send first.
+   * Probes for a restarted process. Artery silently quarantines a process that has shut down gracefully. It then drops all messages to that address, except those sent to an actor selection. The restarted process may never contact this one, so this method sends such a message to make Artery discover it.
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
@@ -158,7 +156,7 @@ final class Quarantines {
     return known != null && lasts(known.peer()) ? known.explanation() : "";
   }
 
-  /** Artery has no event for the end of a quarantine, but it knows the peer's present UID. */
+  /** Returns whether the peer is still the quarantined process. Artery has no event for the end of a quarantine, so this compares the peer's current UID. */
   private boolean lasts(UniqueAddress peer) {
     return artery != null
         && !artery.isShutdown()

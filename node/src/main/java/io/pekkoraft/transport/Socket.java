@@ -22,12 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
   /**
-   * Large enough to be rarely filled, because a full buffer triggers another read that is usually
-   * empty.
+   * The minimum size of the read buffer. It is large, because each time the buffer is filled, Netty makes another read that usually finds nothing.
    */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 
-  /** A frame that arrives in one read is not copied. */
+  /** The maximum size of the read buffer. It is large, because a frame that arrives in one read need not be copied. */
   private static final int LARGEST_READ_BYTES = 512 << 10;
 
   private final Channel channel;

@@ -148,8 +148,7 @@ public interface Transport {
   String describe(String process);
 
   /**
-   * Explains a quarantine by Artery that cuts this process off from the one at this Artery address,
-   * and says what to do. Empty if there is none, or if a connection makes Artery unnecessary.
+   * Describes the Artery quarantine between this process and the given one, and its remedy. Returns an empty string if there is no quarantine, or if a direct connection makes Artery unnecessary.
    */
   String describeQuarantine(String process);
 

@@ -86,7 +86,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_that_cannot_be_written_or_read_back_is_rejected_and_no_replay_applies_it() {
+  void a_command_is_rejected_and_never_applied_if_the_client_cannot_encode_or_decode_it() {
     unwritable()
         .forEach(codec -> assertThat(why(codec, TEXT)).isInstanceOf(Outcome.Rejected.class));
     assertThat(why(unreadable(new AssertionError()), TEXT)).isInstanceOf(Outcome.Rejected.class);
@@ -95,7 +95,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_that_only_its_sender_can_read_is_indeterminate_because_a_replay_applies_it() {
+  void a_command_is_indeterminate_if_the_member_cannot_decode_it_until_an_upgrade() {
     Outcome why = why(propose(TEXT, TEXT, machine(unreadable(new AssertionError()), TEXT)));
     assertThat(applied).isEmpty();
     replayWithNewerCodec();
@@ -111,7 +111,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_client_whose_codec_cannot_read_commands_is_told_how_to_send_them() {
+  void the_rejection_explains_how_to_declare_an_encode_only_codec() {
     assertThat(why(unreadable(new AssertionError("not used here")), TEXT).toString())
         .contains("not used here", "UnsupportedOperationException");
   }

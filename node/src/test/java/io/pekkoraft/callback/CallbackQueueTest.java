@@ -71,7 +71,7 @@ final class CallbackQueueTest {
   }
 
   @Test
-  void an_interrupt_that_a_task_leaves_behind_does_not_reach_the_next() {
+  void the_interrupt_flag_is_cleared_between_tasks() {
     CallbackQueue queue = new CallbackQueue(workers::add, 1);
     queue.execute(() -> Thread.currentThread().interrupt());
     queue.execute(() -> done.add("interrupted: " + Thread.interrupted()));

@@ -18,10 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Searches all states that a client can reach with four epochs: an original one, two successors,
- * and one of an unrelated formation. It covers each route and every order of answers. {@link
- * EpochWorld} checks that no command is confirmed by an epoch that the client knows to be replaced,
- * and that the journal's client never changes its formation.
+ * Searches all states that a client can reach with four epochs: an original one, two successors, and one of a separately formed group. A group and its successors are called a <em>formation</em>. The search covers each route and every order of answers.
+ *
+ * <p>{@link EpochWorld} checks two invariants. A client accepts no confirmation from an epoch once it knows of a successor, and the journal's client never switches to another formation.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -81,7 +80,7 @@ class EpochSearchTest {
 
   @Test
   @Tag("sweep")
-  void a_partition_client_keeps_the_placement_tables_formation_while_its_member_changes() {
+  void a_partition_client_stays_in_the_expected_formation_when_its_local_member_changes() {
     steps.add(new Step("the member answers", EpochWorld::memberAnswers));
 
     List<Step> common = List.copyOf(steps);
@@ -96,7 +95,7 @@ class EpochSearchTest {
     assertThat(changes).contains("FIRST SECOND", "SECOND THIRD", "UNRELATED SECOND");
   }
 
-  /** The real classes cannot be copied, so each state is reached again from the start. */
+  /** Searches breadth-first. The real classes cannot be copied, so each state is rebuilt by replaying its steps. */
   private void search(boolean isJournal, Consumer<EpochWorld> start) {
     Set<List<?>> seen = new HashSet<>();
     Deque<List<Step>> open = new ArrayDeque<>(List.of(List.of()));

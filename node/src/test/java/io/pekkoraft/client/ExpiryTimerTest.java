@@ -66,7 +66,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void a_member_is_not_visited_again_before_its_deadline_unless_it_gets_an_earlier_one() {
+  void the_timer_checks_a_queue_only_when_a_deadline_is_due_or_an_earlier_one_is_added() {
     List<Long> clockReadings = new ArrayList<>();
     RequestQueue queue =
         new RequestQueue(
@@ -119,7 +119,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void a_member_that_was_idle_is_watched_again_for_a_request_and_for_its_stop() {
+  void an_idle_queue_is_watched_again_when_it_gets_a_request_or_begins_to_drain() {
     RequestQueue queue = queue();
     add("idle", queue);
     tickAt(10);

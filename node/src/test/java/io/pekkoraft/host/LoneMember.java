@@ -40,7 +40,7 @@ abstract class LoneMember {
   @TempDir Path temp;
   @Nullable ActorSystem<Void> started;
 
-  /** How long applying has taken, as the member sees it. Only a test moves this clock. */
+  /** The clock with which the member times its state machine. Only a test advances it. */
   final AtomicLong applyingNanos = new AtomicLong();
 
   ActorSystem<Void> start() {

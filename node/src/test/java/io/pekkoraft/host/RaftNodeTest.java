@@ -292,7 +292,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_commit_that_was_stored_but_not_confirmed_is_not_applied_again() {
+  void no_command_is_applied_twice_if_a_commit_throws_after_storing_its_data() {
     Database database = new Database();
     CountDownLatch stored = new CountDownLatch(1);
     database.afterCommit =

@@ -66,7 +66,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void throttling_is_suspended_until_the_latest_deadline_and_resumes_without_a_backlog() {
+  void throttling_resumes_without_a_backlog_when_the_longest_suspension_ends() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.hurry(SECOND / 2);

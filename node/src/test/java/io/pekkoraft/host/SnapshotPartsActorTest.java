@@ -116,7 +116,7 @@ class SnapshotPartsActorTest {
   }
 
   @Test
-  void a_snapshot_that_the_disk_has_no_room_for_is_refused_at_its_first_part()
+  void the_first_part_is_refused_if_the_whole_snapshot_would_not_fit_on_the_disk()
       throws GeneralSecurityException {
     SnapshotDescriptor small = snapshot(5);
     SnapshotDescriptor huge =

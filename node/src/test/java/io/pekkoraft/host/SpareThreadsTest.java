@@ -40,7 +40,7 @@ class SpareThreadsTest extends LoneMember {
   }
 
   @Test
-  void a_group_serves_while_more_state_machines_are_blocked_than_the_pool_has_threads()
+  void a_group_keeps_serving_when_other_state_machines_block_all_pool_threads()
       throws InterruptedException {
     ActorSystem<Void> system = start();
     RaftGroup healthy = led(node(system, new Sum(), "healthy"));
@@ -59,7 +59,7 @@ class SpareThreadsTest extends LoneMember {
 
   @ParameterizedTest
   @CsvSource({"4, 5", "1, 1"})
-  void a_pool_of_several_threads_is_larger_only_while_it_is_blocked(int size, int whileBlocked)
+  void a_blocked_pool_grows_temporarily_unless_it_has_a_single_thread(int size, int whileBlocked)
       throws InterruptedException {
     ThreadPoolExecutor pool = (ThreadPoolExecutor) Executors.newFixedThreadPool(size);
     try {

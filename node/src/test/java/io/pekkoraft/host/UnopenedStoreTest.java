@@ -56,7 +56,7 @@ class UnopenedStoreTest extends LoneMember {
   }
 
   @Test
-  void a_failure_of_the_disk_keeps_its_own_advice() {
+  void the_status_advises_repairing_the_disk_if_the_disk_caused_the_failure() {
     final class DiskFull extends IOException implements LocalFailure {
       private static final long serialVersionUID = 1;
     }

@@ -65,10 +65,10 @@ class EffectIdTest {
   }
 
   /**
-   * A recovery commits a survivor's whole log, including entries that a later leader had replaced.
+   * A recovery commits the whole log of a surviving member, including entries that a later leader had overwritten. So two different entries at one index may both run their effects.
    */
   @Test
-  void a_recovered_entry_does_not_reuse_the_id_of_the_entry_that_had_replaced_it() {
+  void effects_at_the_same_index_have_different_ids_if_their_terms_differ() {
     assertThat(idOfSecondEntryIn(1)).isNotEqualTo(idOfSecondEntryIn(2));
   }
 

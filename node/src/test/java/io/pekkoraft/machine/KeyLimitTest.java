@@ -101,7 +101,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void the_default_limit_has_room_for_nine_hundred_keys_a_second_and_counts_all_their_heap() {
+  void the_default_limit_admits_900_keys_a_second_and_bounds_their_real_heap_usage() {
     long before = usedHeap();
     int atFirst = fill();
     assertThat(atFirst).as("as in 0.3.0").isEqualTo(156_797);
@@ -140,7 +140,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void without_a_limit_a_key_is_written_as_the_session_that_earlier_releases_read()
+  void a_key_is_written_in_the_format_of_earlier_releases_if_no_limit_is_set()
       throws IOException {
     keyed("é");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

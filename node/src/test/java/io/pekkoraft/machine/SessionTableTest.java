@@ -210,7 +210,7 @@ class SessionTableTest {
   }
 
   @Test
-  void the_lowest_command_of_a_full_session_is_admitted_once_an_epoch_is_recorded() {
+  void a_full_session_admits_its_oldest_unanswered_command_once_an_epoch_is_recorded() {
     long session = open(10);
     for (int number = 2; number <= 5; number++) {
       committed(

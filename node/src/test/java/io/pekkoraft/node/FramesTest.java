@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sends the largest messages that the startup check of the size settings allows over Artery. */
+/** Tests that Artery delivers the largest messages that pass the startup check of the size settings. */
 @Tag("slow")
 class FramesTest {
   private static final int MOST = Transport.MAX_BYTES;
@@ -165,7 +165,7 @@ class FramesTest {
   }
 
   @Test
-  void a_message_of_a_size_that_the_startup_check_refuses_is_lost() {
+  void a_message_is_lost_if_it_exceeds_the_limit_of_the_startup_check() {
     refuses("max-command-bytes", settings(1, MOST, 1));
 
     remote.tell(new Envelope(HEADER, append(1, MOST)));

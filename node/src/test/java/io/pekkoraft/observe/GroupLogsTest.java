@@ -37,7 +37,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void a_line_with_a_stack_trace_is_never_lowered() {
+  void a_line_with_a_stack_trace_keeps_its_level() {
     logs.log(logger, Level.ERROR, "a", "one");
     logs.log(logger, Level.ERROR, "b", "two", new IllegalStateException("broken"));
 
@@ -46,7 +46,7 @@ class GroupLogsTest {
   }
 
   @Test
-  void lines_beyond_the_limit_of_their_level_are_lowered_and_counted_until_the_period_ends() {
+  void excess_lines_are_logged_at_debug_and_summarized_when_the_period_ends() {
     logs.log(logger, Level.INFO, "a", "one");
     logs.log(logger, Level.INFO, "b", "two");
     logs.log(logger, Level.INFO, "c", "three");

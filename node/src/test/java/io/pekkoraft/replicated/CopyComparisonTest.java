@@ -91,7 +91,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_shared_mutable_object_must_come_back_as_one() {
+  void a_shared_mutable_object_is_reported_if_the_copy_duplicates_it() {
     Account shared = new Account(1, 0);
     List<Account> copies = List.of(new Account(1, 0), new Account(1, 0));
     assertThat(found(List.of(shared, shared), copies))
@@ -99,7 +99,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void in_a_state_that_is_copied_a_shared_object_is_reported_once_it_is_changed() {
+  void a_shared_object_in_a_copy_on_write_state_is_reported_only_after_it_changes() {
     changes.stateIsReplaced();
     Account shared = new Account(1, 0);
     Two state = new Two(shared, shared);
@@ -170,7 +170,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_sorted_map_that_keeps_its_order_is_reported_only_if_it_is_changed_in_place() {
+  void a_linked_copy_of_a_sorted_map_is_reported_only_if_the_map_changes_in_place() {
     Map<Integer, Integer> sorted = new TreeMap<>(Map.of(2, 0));
     assertThat(found(sorted, new LinkedHashMap<>(sorted))).contains("does not sort");
 

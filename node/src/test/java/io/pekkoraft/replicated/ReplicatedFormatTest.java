@@ -14,8 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes are those of "Replicated state" in {@code docs/format.md}. Logs and snapshots hold
- * them, so the expected values never change.
+ * Tests the format described under "Replicated state" in {@code docs/format.md}. Logs and snapshots store these bytes, so the expected values must never change.
  */
 class ReplicatedFormatTest {
   private static final ActorTestKit PEKKO = ActorTestKit.create();

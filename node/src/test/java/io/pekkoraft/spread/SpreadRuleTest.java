@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Processes that each see only their own groups apply the rule until none proposes a move. */
+/** Simulates processes that apply the rule until none proposes a move. Each process sees only its own groups. */
 @Tag("sweep")
 class SpreadRuleTest {
   private static final int SEEDS = 150;
@@ -89,7 +89,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void on_random_subsets_no_process_ends_with_more_than_one_above_its_share() {
+  void no_process_exceeds_its_share_by_more_than_one_if_groups_are_placed_randomly() {
     int above = 0;
     for (int seed = 1; seed <= SEEDS; seed++) {
       int voters = seed % 4 == 0 ? 5 : 3;
@@ -122,7 +122,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void a_guess_is_made_only_once() {
+  void a_speculative_move_to_the_same_target_is_made_only_once() {
     NodeId a = NodeId.of("a");
     List<SpreadRule.GroupView> groups =
         Stream.of("b", "c")

@@ -136,7 +136,7 @@ class BlockedCallbacksTest {
   @Test
   void a_shutdown_keeps_a_lock_while_its_acquire_callback_is_running() {
     RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
-    // While this is held, the next request waits, and so its callback runs on another thread.
+    // Hold the lock, so that the next request waits and its callback runs on another thread.
     RaftHolding before = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
     CompletableFuture<RaftHolding> working = new CompletableFuture<>();
     CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();

@@ -37,7 +37,7 @@ class ClaimsTest {
   }
 
   @Test
-  void a_request_that_arrives_late_shortens_neither_a_holding_nor_a_wait() {
+  void a_repeated_request_never_shortens_a_grant_or_a_wait() {
     log.inVersion(2);
     acquire("a", 60, 0);
     acquire("b", 60, 90);

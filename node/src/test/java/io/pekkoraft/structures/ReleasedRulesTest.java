@@ -7,7 +7,7 @@ import io.pekkoraft.layout.Frame;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A refused command stays in the log, so a later release has to refuse it too when it replays. */
+/** A refused command stays in the log, so later releases must also refuse it when they replay the log. */
 final class ReleasedRulesTest {
   private static final Map<Integer, Integer> LAST_TYPE_OF_VERSION = Map.of(1, 4, 2, 5);
 

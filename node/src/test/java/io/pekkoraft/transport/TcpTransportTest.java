@@ -183,7 +183,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_process_exit_is_reported_at_once_but_closing_a_duplicate_connection_is_not() {
+  void a_close_is_reported_when_the_peer_exits_but_not_for_a_duplicate_connection() {
     b.say("a", "crosses");
     connect();
     talk(10 * PATIENCE);

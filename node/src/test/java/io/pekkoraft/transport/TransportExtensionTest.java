@@ -173,7 +173,7 @@ class TransportExtensionTest {
           .hasMessageContaining(":" + taken.getLocalPort())
           .hasMessageEndingWith("correct pekko-raft.lane.port");
     }
-    // An address for documentation, which no machine has.
+    // This address is reserved for documentation, so no machine has it.
     ActorSystem<Void> elsewhere = start(0, "pekko-raft.lane.bind-host = \"192.0.2.1\"");
     assertThatThrownBy(() -> Transport.open(elsewhere, null))
         .hasMessageEndingWith("correct pekko-raft.lane.bind-host");

@@ -21,7 +21,7 @@ final class PeerSilence {
   private static final int TICKS_AFTER_OPEN_PORT = 4;
 
   /**
-   * The number of failed attempts that indicate a partition. Local overload can fail a single one.
+   * The number of failed connection attempts that indicate a partition. One is not enough, because local overload can make an attempt fail.
    */
   private static final int TRIES_OF_A_CUT = 3;
 

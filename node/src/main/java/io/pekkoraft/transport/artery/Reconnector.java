@@ -63,7 +63,8 @@ public final class Reconnector {
             system.systemActorOf(
                 Behaviors.setup(context -> new Reconnector(context, streams).behavior()),
                 "pekko-raft.reconnector",
-                // Shared with Pekko's TCP, so that a stall fails only one connection attempt.
+                // Pekko's TCP uses this dispatcher too. If it stalls, this actor stalls with it,
+                // and does not mistake a series of failed attempts for a partition.
                 DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       }
     } catch (ReflectiveOperationException | LinkageError unknown) {
@@ -86,7 +87,7 @@ public final class Reconnector {
         });
   }
 
-  /** Pekko's internals are linked at their first use, and an uncaught error would end the JVM. */
+  /** Handles a message. An incompatible Pekko version may cause a linkage error here, which would end the JVM if it were not caught. */
   private Behavior<Object> onMessage(Object message) {
     try {
       handle(message);
@@ -133,7 +134,7 @@ public final class Reconnector {
     }
   }
 
-  /** Uses no actor selection, because a peer in Pekko's {@code untrusted-mode} drops those. */
+  /** Sends a probe to the peer's root guardian. An actor selection would not do, because a peer in Pekko's {@code untrusted-mode} drops messages to selections. */
   static void probe(ActorSystem<?> system, UniqueAddress peer, ActorRef<Object> replyTo) {
     ((ExtendedActorSystem) Adapter.toClassic(system))
         .provider()
@@ -141,7 +142,7 @@ public final class Reconnector {
         .tell(new Identify(peer.uid()), Adapter.toClassic(replyTo));
   }
 
-  /** The connection closes by itself, because the temporary actor that asked for it stops. */
+  /** Tests whether the peer's port accepts a connection. The connection closes by itself when the temporary actor of the ask stops. */
   private void tryPort(UniqueAddress peer) {
     Address address = peer.address();
     InetSocketAddress port =

@@ -74,7 +74,7 @@ class HostResolverTest {
           socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
         }
       } catch (IOException closed) {
-        // The end of the test.
+        // The test has ended and closed the socket.
       }
     }
 
