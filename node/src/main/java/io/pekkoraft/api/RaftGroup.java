@@ -107,7 +107,7 @@ public interface RaftGroup extends RaftClient {
    */
   default CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
     return CompletableFuture.completedFuture(
-        new Outcome.Rejected(getClass().getName() + " cannot have a command skipped"));
+        new Outcome.Rejected(getClass().getName() + " cannot skip commands"));
   }
 
   /**

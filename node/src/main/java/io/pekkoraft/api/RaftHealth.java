@@ -53,9 +53,9 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
       return "it has not caught up with its leader yet";
     }
     return age.compareTo(MAX_AGE) > 0
-        ? "what it has applied is "
+        ? "its state may be up to "
             + age.toMillis()
-            + " ms old, or older"
+            + " ms old"
             + (status.reason().isEmpty() ? "" : ": " + status.reason())
         : null;
   }

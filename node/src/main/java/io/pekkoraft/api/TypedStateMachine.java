@@ -59,7 +59,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       rethrowIfProcessSpecific(e);
       LOG.warn(
           "the command at index {} cannot be read, and is passed over. Take a snapshot on every"
-              + " member before an upgrade that can read it, or the members may diverge: {}",
+              + " member before you upgrade the codec, or the members may diverge: {}",
           context.index(),
           e.toString());
       return TypedAnswers.UNREADABLE.clone();

@@ -91,7 +91,7 @@ public final class KnownEpochs {
     }
     return isBound
         ? "has a member of another epoch, which was formed separately and lacks this group's data:"
-            + " bring the group back, or restart this client's process to use the other one"
+            + " bring the group back, or restart this client's process to use the new group"
         : "has a member of another epoch";
   }
 }

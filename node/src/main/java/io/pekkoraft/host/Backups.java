@@ -86,7 +86,7 @@ final class Backups {
   private static String whyNotCurrent(Outcome read) {
     return read instanceof Outcome.MemberFailed failed
         ? "no backup: " + failed.reason()
-        : "no backup: a majority has not confirmed that this member has all writes (%s). For a possibly stale one, use bin/raft backup --stale or RaftGroup.staleBackup"
+        : "no backup: a majority has not confirmed that this member has all writes (%s). For a possibly stale backup, use bin/raft backup --stale or RaftGroup.staleBackup"
             .formatted(read);
   }
 

@@ -163,8 +163,8 @@ final class StateMachinePort {
     if (lateNanos > MAX_LATE_NANOS) {
       quick = false;
       LOG.info(
-          "{}: applying has taken {} ms, too long for the node's thread (appliesQuickly): the state"
-              + " machine goes on in a thread of its own",
+          "{}: the state machine took {} ms, which is too slow for appliesQuickly. From now on,"
+              + " it runs on its own thread",
           member,
           TimeUnit.NANOSECONDS.toMillis(nanos));
     }

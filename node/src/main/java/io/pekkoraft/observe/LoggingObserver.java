@@ -161,7 +161,7 @@ public final class LoggingObserver implements NodeObserver {
   public void resultsDiffer(long index, NodeId other) {
     report(
         Level.ERROR,
-        "the command at index %d has had another result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/state-machines.md, \"Members that differ\")"
+        "the command at index %d had a different result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/state-machines.md, \"Members that differ\")"
             .formatted(index, other));
   }
 

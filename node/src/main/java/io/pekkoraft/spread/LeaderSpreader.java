@@ -166,7 +166,7 @@ public final class LeaderSpreader implements Extension {
     pause(target, length);
     log(
         group,
-        "%s %s, and is offered none for %s".formatted(target, why, StatusTexts.duration(length)));
+        "%s %s, so it gets no transfer for %s".formatted(target, why, StatusTexts.duration(length)));
   }
 
   private void pause(NodeId target, Duration length) {

@@ -314,12 +314,12 @@ final class UpdateCursor<V> {
         ? new WatchException(
             Reason.EPOCH_CHANGED,
             watched,
-            "the group was recovered, restored or formed again. Start again with the entries",
+            "the group was recovered, restored or formed again. Restart with RaftMap.watch",
             null)
         : new WatchException(
             Reason.CHANGES_FORGOTTEN,
             watched,
-            "the group does not have the changes after revision %d. Start again with the entries"
+            "the group does not have the changes after revision %d. Restart with RaftMap.watch"
                 .formatted(after),
             null);
   }

@@ -14,12 +14,12 @@ public final class WatchException extends RuntimeException {
   public enum Reason {
     /**
      * The consumer has fallen so far behind that the group no longer has the next changes. Start
-     * again with the entries.
+     * again with {@link RaftMap#watch(String)}, which lists the entries first.
      */
     CHANGES_FORGOTTEN,
     /**
      * The group was recovered, restored or formed again, so earlier revisions mean nothing. Start
-     * again with the entries.
+     * again with {@link RaftMap#watch(String)}, which lists the entries first.
      */
     EPOCH_CHANGED,
     /**

@@ -46,7 +46,7 @@ public final class RemotingCheck {
               + KEY
               + " = off: with compression of actor references a restarted member can permanently"
               + " lose its leader's messages. Set it in the configuration of the actor system; it"
-              + " costs some bytes a message");
+              + " adds a few bytes to each message");
     }
   }
 
