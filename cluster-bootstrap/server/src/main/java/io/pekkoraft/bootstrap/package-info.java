@@ -1,4 +1,4 @@
-/** The released names of the main classes. They delegate to the server and the command line. */
+/** The server's main class, under the name that earlier releases published. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.bootstrap;

@@ -203,10 +203,7 @@ public final class MigrateJournal implements Callable<Integer> {
     return changed;
   }
 
-  /**
-   * The process joins a Pekko Cluster only if the members find each other through it. Outside a
-   * Cluster it can get no node lease, so it must not wait for one.
-   */
+  /** Keeps this process out of the Pekko Cluster, unless the members need the Cluster to find each other. Also disables the downing provider's lease, which a process outside the Cluster would wait for in vain. */
   private static Config withoutJoining(Config config) {
     if (config.getString("pekko-raft.addresses.from").equals("cluster")) {
       return config;

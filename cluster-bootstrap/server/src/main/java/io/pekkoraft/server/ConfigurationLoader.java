@@ -83,7 +83,8 @@ final class ConfigurationLoader {
     for (String key : List.of("id", "data-dir", "cluster", "group", "members")) {
       requireSet(NODE + key);
     }
-    // An unlisted id is rejected below. The library's own error would suggest running as a client.
+    // Let the library accept an id that is not in the member list, and reject that id below.
+    // The library's own error would suggest running as a client, which the server cannot do.
     NodeConfiguration node =
         NodeConfiguration.of(
             config.withValue(NODE + "unlisted", ConfigValueFactory.fromAnyRef("client")));
@@ -229,7 +230,7 @@ final class ConfigurationLoader {
     return bytes;
   }
 
-  /** The node itself retries a write until its request times out, so a key has to last as long. */
+  /** Returns how long idempotency keys are kept. The node retries a write until the request times out, so a key must last at least that long. */
   private Duration keysKeptFor(Duration requestTimeout) {
     Duration keptFor = config.getDuration(KeySettings.KEPT_FOR);
     String is = KeySettings.KEPT_FOR + " is " + KeySettings.inWords(keptFor);

@@ -122,11 +122,7 @@ final class RunningNode implements ServedNode {
     }
   }
 
-  /**
-   * Returns an observer that reports a fatal failure after the member has stopped applying
-   * commands. The member's own callback fires only once, and has by then been used for the
-   * non-fatal stop.
-   */
+  /** Returns an observer that reports a fatal failure of a member that had already stopped applying commands. The member's {@code onFailure} callback cannot report it: that callback fires only once, and has already fired for the non-fatal stop. */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(
         (group, self) ->

@@ -63,7 +63,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void health_and_check_fail_without_a_leader_while_status_keeps_its_exit_code() {
+  void without_a_leader_health_and_status_check_fail_but_plain_status_succeeds() {
     assertThat(raft("health").done()).startsWith("Healthy. a leads.");
     raft("status --check").endsWith(0);
 
@@ -150,7 +150,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void a_change_that_the_leader_forbids_goes_through_the_named_node() {
+  void a_change_is_retried_at_the_named_node_if_the_leader_answers_forbidden() {
     nodes.on("a POST /members", problem(403, "Forbidden", "no"));
     nodes.on("b POST /members", "200 {'members':[{'id':'d','address':'x'}]}");
     assertThat(raft("--learner add d").done()).isEqualTo("d learns\n");

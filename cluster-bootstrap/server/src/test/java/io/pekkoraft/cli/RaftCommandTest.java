@@ -25,7 +25,7 @@ class RaftCommandTest {
   @TempDir Path directory;
 
   @Test
-  void every_command_has_help_with_examples_and_json_and_is_in_the_manual() throws IOException {
+  void every_command_has_examples_a_json_option_and_an_entry_in_the_manual() throws IOException {
     String manual = Files.readString(Checkout.file("docs/cli.md"));
     Map<String, CommandLine> commands =
         new TreeMap<>(new CommandLine(new RaftCommand()).getSubcommands());
@@ -75,7 +75,7 @@ class RaftCommandTest {
         .isEqualTo("raft: unknown command stats; see raft --help\n");
     assertThat(Run.raft("status", "--stale").endsWith(2).err())
         .contains("--stale", "raft status --help");
-    // "server" must come first, or the script would use the JVM options of a short command.
+    // "server" must be the first argument, because bin/raft chooses the JVM options by it.
     Run.raft("--config", "node.conf", "server").endsWith(2);
   }
 

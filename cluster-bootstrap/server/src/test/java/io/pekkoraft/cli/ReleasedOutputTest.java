@@ -72,7 +72,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void snapshot_prints_the_word_it_in_place_of_the_id_of_a_single_named_node() {
+  void snapshot_omits_the_node_id_if_only_one_node_is_named() {
     assertThat(printed(0, "snapshot NODE")).containsExactly("it  has a snapshot up to entry 9");
     nodes.on("c POST /snapshot", problem(503, "NoSnapshot", "no"));
     assertThat(printed(1, "snapshot DATA"))

@@ -75,7 +75,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_watch_starts_after_the_first_page_and_resumes_at_another_node_after_its_last_whole_line() {
+  void a_watch_misses_no_change_after_a_listing_or_a_switch_to_another_node() {
     nodes.on(
         "GET /map/m",
         "200 {'entries':[{'key':'j','value':'0'}],'cursor':'1-4','more':true}",
@@ -133,7 +133,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_node_of_another_group_at_the_address_of_a_member_gets_no_write() {
+  void no_write_is_sent_to_an_address_that_now_belongs_to_another_group() {
     nodes.on("a GET /status", nodes.status("a", ",'groupIncarnation':'a1'"));
     nodes.on("b GET /status", nodes.status("b", ",'groupIncarnation':'b2'"));
     nodes.on("a DELETE /kv/k", HANG_UP, "204 ");
@@ -144,7 +144,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_lock_is_released_at_an_older_node_that_takes_no_token() {
+  void a_release_is_retried_without_its_token_if_an_older_node_rejects_the_token() {
     nodes.on("POST /locks/l", "200 {'token':7}");
     nodes.on("DELETE /locks/l", problem(400, "Malformed", "no"), "204 ");
     assertThat(raft("lock l --ttl 1h -- test -- = --").endsWith(0).err()).isEmpty();

@@ -128,7 +128,7 @@ class StatusPageTest {
   }
 
   @Test
-  void a_full_store_in_another_process_is_shown_and_leaves_that_process_ready() {
+  void the_page_shows_that_another_process_is_full_and_that_process_stays_ready() {
     ActorSystem<Void> b = systems.running("b");
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(b, why -> UsageReport.addTo(why, List.of(full)));

@@ -132,7 +132,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_missing_file_and_a_malformed_list_are_named() {
+  void the_error_names_a_missing_file_or_a_malformed_member_list() {
     assertThatThrownBy(() -> ConfigurationLoader.load(temporary.resolve("none.conf"), Map.of()))
         .isInstanceOf(OperatorException.class)
         .hasMessageContaining("none.conf does not exist");

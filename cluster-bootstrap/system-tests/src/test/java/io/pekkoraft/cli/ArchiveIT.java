@@ -62,7 +62,7 @@ class ArchiveIT {
         .in(temp)
         .variable("JAVA_HOME", System.getProperty("java.home"))
         .variable("CACHE_DIRECTORY", "/dev/null/cannot be created")
-        // On one processor, the JVM's own choice would be the serial collector.
+        // Tests that the script selects G1: on one processor, the JVM would choose serial GC.
         .variable("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
   }
 
@@ -138,8 +138,9 @@ class ArchiveIT {
   }
 
   @Test
-  void a_server_restarts_with_an_archive_of_its_classes_unless_that_is_damaged() throws Exception {
-    run("cp", "-R", home().toString(), "plain"); // Java 17 archives no jar whose path has a space
+  void a_restarted_server_uses_its_cds_archive_unless_the_archive_is_damaged() throws Exception {
+    // Copy to a path without spaces, because Java 17 cannot archive jars whose path has one.
+    run("cp", "-R", home().toString(), "plain");
     Path cache = Files.createDirectory(temp.resolve("own cache"));
     List<Integer> ports = FreePorts.take(2);
     String member =
@@ -170,7 +171,7 @@ class ArchiveIT {
     assertThat(restart(server, ports.get(0))).endsWith(".jar");
   }
 
-  /** Restarts the server, and returns the JVM's log line with the source of its main class. */
+  /** Restarts the server, and returns the JVM's log line that says where the main class was loaded from. */
   private String restart(Program server, int port) throws IOException {
     endNodes();
     nodes.add(server.start());

@@ -8,10 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.function.IntFunction;
 
-/**
- * Calls the nodes of the sample {@code examples/carts}. Returns the status and the body, or the
- * failure.
- */
+/** An HTTP client for the nodes of {@code examples/carts}. Each request returns one string: the status and the body, or the exception. */
 final class CartsClient {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

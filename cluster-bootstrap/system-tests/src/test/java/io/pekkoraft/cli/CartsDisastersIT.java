@@ -29,11 +29,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The sample {@code examples/carts} with four partitions loses all its disks under load, or fills
- * them. It needs root to mount small volumes: {@code mvn -Papplications -pl :system-tests -am
- * verify -Dtest=None -Dit.test=CartsDisastersIT}.
- */
+/** Tests {@code examples/carts} with four partitions when all disks are lost under load, or become full. The test needs root to mount small volumes.
+*
+* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsDisastersIT}. */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -41,13 +39,13 @@ class CartsDisastersIT {
   private static final int RESTORES = Integer.getInteger("raft.carts.restores", 10);
   private static final List<String> NODES = List.of("a", "b", "c");
 
-  /** Names that differ only in their last character would be in one partition. */
+  /** Dissimilar names, which spread the carts over the partitions. Names that differ only in their last character would share one. */
   private static final List<String> CARTS = List.of("ann", "bob", "carol", "dave", "erin", "frank");
 
   private static final List<String> PRODUCTS = List.of("tea", "milk", "bread", "apples", "coffee");
   private static final long VOLUME_BYTES = 2L << 30;
 
-  /** More than the reserve of 256 MiB, and less than the 1 GiB at which this volume is low. */
+  /** The free space left on a "full" volume. It is below the low-disk threshold of 1 GiB, but above the reserve of 256 MiB. */
   private static final long LITTLE_ROOM = 400L << 20;
 
   private final Random random = new Random(1);
@@ -96,7 +94,7 @@ class CartsDisastersIT {
   }
 
   @Test
-  void full_disks_stop_only_the_writes_and_those_resume_without_a_restart() throws Exception {
+  void full_disks_stop_only_writes_and_writes_resume_without_a_restart() throws Exception {
     for (String id : NODES) {
       Path mount = Files.createDirectories(data(id, 0).getParent());
       Program.of("mount", "-t", "tmpfs", "-o", "size=" + VOLUME_BYTES, "tmpfs", mount).output();

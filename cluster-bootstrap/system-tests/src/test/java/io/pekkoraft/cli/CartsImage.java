@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** The directory {@code /app} of the sample's image, with the jars and their class archive. */
 record CartsImage(Path app) {
 
-  /** Takes the steps of the Dockerfile in an existing directory, without a container. */
+  /** Runs the steps of the Dockerfile in an existing directory, without a container. */
   static CartsImage build(Path app) {
     CartsSample.shell(
             "cp target/dependency/* target/carts-1.jar \"$APP\" && bash archive-classes \"$APP\""

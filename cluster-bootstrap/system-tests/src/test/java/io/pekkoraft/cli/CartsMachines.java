@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/**
- * Runs the nodes a to d of the carts, with the variables of {@code local.conf} and four partitions.
- */
+/** Runs the nodes a to d of {@code examples/carts}, with four journal partitions. It sets the environment variables that the sample's {@code local.conf} reads. */
 final class CartsMachines {
   private static final List<String> IDS = List.of("a", "b", "c", "d");
 
@@ -67,7 +65,7 @@ final class CartsMachines {
         this::logs);
   }
 
-  /** Returns the numbers by which the client knows the running nodes. */
+  /** Returns the indexes of the running nodes, for use with {@link CartsClient}. */
   List<Integer> numbers() {
     return running.keySet().stream().map(IDS::indexOf).toList();
   }

@@ -177,7 +177,7 @@ final class CartsPods implements AutoCloseable {
     return CartsSample.typed(command).variable("POD_IP", address(pod)).variable("PORT", port);
   }
 
-  /** Runs a command in a pod. It has to succeed. */
+  /** Runs a command in a pod, requires success, and returns the output. */
   String type(int pod, String command) {
     return exec(pod, command).output();
   }

@@ -18,11 +18,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Follows the manual's procedures for machines with the sample {@code examples/carts}, and kills
- * one more node after each. They share clusters, because starting the nodes takes most of the time:
- * {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsProceduresIT}.
- */
+/** Runs the manual's procedures for plain machines on {@code examples/carts}. After each procedure, it kills a node to check that the cluster still tolerates a failure. Several procedures share one cluster, because starting the nodes takes most of the time.
+*
+* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsProceduresIT}. */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -77,7 +75,7 @@ class CartsProceduresIT {
     assertThat(type("a", commands("Ask an application")))
         .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3");
 
-    restart("b"); // Its list still has c in place of d.
+    restart("b"); // The configuration of b still lists c instead of d.
     awaitVoters("a b d");
   }
 
@@ -146,7 +144,7 @@ class CartsProceduresIT {
     awaitVoters("a b c");
   }
 
-  /** A restore and a recovery differ only in the command of their second step. */
+  /** Follows the restore or the recovery procedure. They differ only in the command of their second step. */
   private void rebuildFromA(Procedure procedure) throws IOException {
     List<Procedure> steps = procedure.steps(4);
     machines.killAll();
@@ -201,7 +199,7 @@ class CartsProceduresIT {
     return Procedure.of(MEMBERS, heading).block("sh");
   }
 
-  /** Types commands on a node's machine. Only their addresses and directories are changed. */
+  /** Runs commands from the manual as if on a node's machine. Only the addresses and directories in them are replaced. */
   private String type(String id, String commands) {
     String here =
         commands

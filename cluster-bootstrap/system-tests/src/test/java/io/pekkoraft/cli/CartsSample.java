@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The sample {@code examples/carts} as the profile {@code applications} has built it. */
+/** Runs the sample {@code examples/carts}, which the Maven profile {@code applications} builds. */
 final class CartsSample {
   private CartsSample() {}
 
@@ -46,10 +46,7 @@ final class CartsSample {
     return shell("set -e; echo yes | {\n" + commands + "\n}");
   }
 
-  /**
-   * Returns, for each group in the output of {@code raft members}, the ids of the voters that
-   * answer, and the whole rows of all other members.
-   */
+  /** Condenses the output of {@code raft members} to one string per group. A voter that answers appears as its id, and any other member as its whole table row. */
   static List<String> voters(String tables) {
     return Stream.of(tables.split("\n\n", -1)).map(CartsSample::votersOfGroup).toList();
   }

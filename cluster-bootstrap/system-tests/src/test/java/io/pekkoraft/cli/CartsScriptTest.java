@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script {@code raft} of the carts' image, in a pod whose application does not run. */
+/** Tests the {@code raft} script of {@code examples/carts} while the application is not running. */
 @Tag("slow")
 class CartsScriptTest {
   private final int port = FreePorts.take();
@@ -23,13 +23,13 @@ class CartsScriptTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"restore absent --into data --id a", "recover absent", "log verify absent"})
-  void a_command_for_files_looks_for_them(String command) {
+  void an_offline_command_gets_no_member_option(String command) {
     assertThat(raft(command)).contains("absent").doesNotContain("--member");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--json health", "journal status"})
-  void another_command_asks_the_pod(String command) {
+  void an_online_command_contacts_the_local_pod_by_default(String command) {
     assertThat(raft(command)).contains("127.0.0.1:" + port).doesNotContain("unknown option");
   }
 

@@ -6,16 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Fills carts in all partitions, one product after another, and knows what they must contain. */
+/** Fills carts in all partitions, one product after another, and tracks their expected contents. */
 final class CartsShoppers {
   private static final int CARTS = 16;
 
   private final Map<String, Integer> items = new TreeMap<>();
 
-  /**
-   * Puts a further product into each cart, and checks that the cart has exactly the earlier ones
-   * too.
-   */
+  /** Adds a new product to each cart, and checks that the cart then holds exactly the products added so far. */
   void fill(CartsClient client, int node) {
     int quantity = items.size() + 1;
     String product = "product-" + quantity;
@@ -45,7 +42,7 @@ final class CartsShoppers {
     }
   }
 
-  /** Names that differ only in their last character would be in one partition. */
+  /** Puts the number first, to spread the carts over the partitions. Names that differ only in their last character would share one. */
   private static String path(int cart, String product) {
     return "/carts/" + cart + "-cart/" + product;
   }

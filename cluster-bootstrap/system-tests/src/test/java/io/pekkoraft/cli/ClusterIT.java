@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // A test takes seconds unless the machine is busy.
 @Tag("slow")
 class ClusterIT {
   private static final int KEYS = 2_000;

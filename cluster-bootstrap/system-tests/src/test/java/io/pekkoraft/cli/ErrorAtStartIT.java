@@ -41,7 +41,7 @@ class ErrorAtStartIT {
   }
 
   @Test
-  void an_error_while_the_node_starts_ends_the_process_with_a_code_and_is_printed(
+  void the_process_prints_a_startup_error_and_exits_with_code_1(
       @TempDir Path directory) throws Exception {
     List<Integer> ports = FreePorts.take(2);
     Path configuration = directory.resolve("node.conf");

@@ -88,7 +88,7 @@ class JavaNodeScriptTest {
         .containsSequence("-Xmx2g", "-Xlog:gc*", "Main", "x y");
   }
 
-  /** Returns the name that a server's archive of classes gets, if it records one. */
+  /** Returns the JVM option that records classes for a CDS archive, without its numeric suffix; empty if the script passes none. */
   private List<String> archive(Map<String, String> environment, String command) {
     return run(0, environment, "raft", command).stream()
         .filter(word -> word.startsWith("-XX:DumpLoadedClassList="))
@@ -97,7 +97,7 @@ class JavaNodeScriptTest {
   }
 
   @Test
-  void a_server_needs_another_archive_of_classes_for_other_jars_or_another_heap() throws Exception {
+  void a_server_gets_a_new_cds_archive_when_its_jars_or_its_heap_size_change() throws Exception {
     Path jar = Files.writeString(Files.createDirectory(home.resolve("lib")).resolve("a.jar"), "1");
     List<String> first = archive(Map.of(), "server");
 
@@ -124,7 +124,7 @@ class JavaNodeScriptTest {
   }
 
   @Test
-  void without_java_it_says_what_to_install() throws Exception {
+  void the_script_says_what_to_install_if_java_is_missing() throws Exception {
     assertThat(run(2, Map.of("JAVA_HOME", temp.toString()), "java-node", "Main"))
         .singleElement()
         .asString()

@@ -65,7 +65,7 @@ class KubernetesIT {
   }
 
   @Test
-  void an_api_server_knows_every_field_and_finds_all_pods_restricted() throws Exception {
+  void the_manifests_pass_strict_validation_and_the_restricted_security_level() throws Exception {
     String etcd = "http://127.0.0.1:" + freePort();
     String peers = "http://127.0.0.1:" + freePort();
     servers.add(

@@ -86,7 +86,7 @@ class LocalClusterIT {
   }
 
   @Test
-  void with_json_it_reports_each_event_as_an_object() throws Exception {
+  void the_json_option_prints_each_event_as_an_object() throws Exception {
     List<Integer> free = FreePorts.take(2);
     try (RunningProgram cluster =
         Tool.start(

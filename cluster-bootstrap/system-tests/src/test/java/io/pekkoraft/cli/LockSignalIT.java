@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code raft lock} as a process that gets SIGTERM. */
+/** Tests how a {@code raft lock} process handles SIGTERM. */
 @Tag("slow")
 class LockSignalIT {
   /**

@@ -86,7 +86,7 @@ class ManualIT {
   }
 
   @Test
-  void a_node_that_is_secured_as_the_manual_says_takes_writes_with_a_token_or_a_certificate()
+  void the_documented_secure_setup_requires_a_token_or_a_certificate_for_writes()
       throws Exception {
     Page secure = Page.of("docs/operations/secure.md");
     Page node = Page.of("docs/node.md");

@@ -18,11 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs {@code src/it/other-libraries} with the class paths that Maven has chosen for it, and with
- * old jars in their place. It needs {@link Postgresql}: {@code mvn -Papplications -pl :system-tests
- * -am verify -Dtest=None -Dit.test=OtherLibrariesIT}.
- */
+/** Runs the application {@code other-libraries} with the class paths that Maven resolves for it, and again with single jars replaced by old versions. The test needs {@link Postgresql}.
+*
+* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=OtherLibrariesIT}. */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -58,7 +56,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void the_oldest_rocksdb_that_is_accepted_stores_and_recovers_events() throws IOException {
+  void the_oldest_supported_rocksdb_stores_and_recovers_events() throws IOException {
     List<String> jars = with("rocksdbjni", "9.0.0");
 
     assertThat(shop(jars).with("journal").output().lines()).contains("journal: 1");
@@ -82,7 +80,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void an_old_module_of_netty_is_named_and_not_refused() throws IOException {
+  void an_old_netty_module_is_reported_but_not_refused() throws IOException {
     assertThat(shop(with("netty-resolver", "4.1.63.Final")).with("journal").output())
         .contains("needs Netty 4.1.65 or newer", "in netty-resolver-4.1.63.Final.jar")
         .contains("Netty's modules have different versions", "netty-resolver=4.1.63.Final")
@@ -90,7 +88,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void pekko_1_1_stores_events_and_is_named_as_too_old_for_queries() throws IOException {
+  void pekko_1_1_stores_events_but_is_reported_as_too_old_for_queries() throws IOException {
     assertThat(shop(classPath("pekko-1.1")).with("journal").output())
         .contains("A query of the replicated journal needs Pekko 1.2.0 or newer", "-1.1.5.jar")
         .doesNotContain("needs Pekko 1.1.0")
@@ -98,7 +96,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void pekko_1_0_stores_events_and_is_named_as_too_old_for_durable_states() throws IOException {
+  void pekko_1_0_stores_events_but_is_reported_as_too_old_for_durable_states() throws IOException {
     assertThat(shop(classPath("pekko-1.0")).with("journal").output())
         .contains("durable states needs Pekko 1.1.0 or newer", "-1.0.3.jar", "journal: 1");
   }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** A page of the manual or a part of one, from which a test takes the commands that it runs. */
 record Procedure(Page page) {
 
-  /** Takes the page's path below {@code docs}. */
+  /** Returns a whole page, given its path relative to {@code docs}. */
   static Procedure of(String name) throws IOException {
     return new Procedure(Page.of("docs/" + name));
   }

@@ -87,7 +87,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_condition_takes_the_revision_that_put_gives() {
+  void a_conditional_put_accepts_the_revision_of_the_previous_put() {
     long revision =
         JsonFields.parse(raft("put", "--map=c", "k", "1", "--if=0", "--json").done())
             .number("index");
@@ -109,7 +109,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_lock_passes_on_its_token_and_the_exit_code_and_is_released() throws IOException {
+  void raft_lock_provides_the_token_returns_the_exit_code_and_releases_the_lock() throws IOException {
     Path file = directory.resolve("tokens");
     for (int i = 0; i < 2; i++) {
       raft(
@@ -132,7 +132,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_held_lock_keeps_others_out_and_a_signal_ends_the_command_and_releases_it()
+  void a_lock_excludes_others_until_a_signal_ends_its_holder()
       throws Exception {
     try (RunningProgram holder =
         lock("held", "5m", "trap 'echo ends; exit' TERM; echo runs; sleep 600 & wait")) {
@@ -152,7 +152,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_waiter_keeps_its_place_between_its_requests_and_leaves_the_queue_at_a_signal()
+  void a_waiter_keeps_its_queue_position_until_it_is_terminated()
       throws Exception {
     NodeClient node = group.client("a");
     String ann = "/locks/queue?owner=ann";

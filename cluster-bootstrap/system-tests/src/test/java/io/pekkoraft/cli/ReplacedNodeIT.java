@@ -22,7 +22,7 @@ class ReplacedNodeIT {
   @TempDir Path data;
 
   @Test
-  void a_new_start_runs_the_node_that_joined_instead_of_the_one_that_was_removed()
+  void a_restarted_cluster_runs_the_new_member_and_stops_the_removed_one()
       throws Exception {
     int port = FreePorts.takeConsecutive(2); // A joining node uses the next port.
     int httpPort = FreePorts.takeConsecutive(2);

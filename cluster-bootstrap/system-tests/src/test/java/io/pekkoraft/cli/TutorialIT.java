@@ -40,7 +40,7 @@ class TutorialIT {
   private final List<String> dialogue = new ArrayList<>();
 
   @Test
-  void reservations_survive_the_leader_and_stop_without_a_majority() throws Exception {
+  void reservations_survive_the_loss_of_the_leader_and_fail_without_a_majority() throws Exception {
     try (Manual manual = new Manual(PAGE, directory)) {
       installOnFreePorts(manual);
       for (String id : List.of("a", "b", "c")) {

@@ -42,12 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * Existing configurations, scripts and unit files keep working: {@code offered-settings.conf} of
- * each release, in {@code src/test/compatibility}, lists what they can have used. {@code
- * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes, and {@code OfferedCommandsTest}
- * starts the programs of the scripts.
- */
+/** Checks that existing configurations, scripts and systemd units keep working. Each release has a file {@code offered-settings.conf} in {@code src/test/compatibility}, which lists its settings, variables and arguments. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes, and {@code OfferedCommandsTest} starts the programs that the scripts run. */
 class OfferedSettingsTest {
   private static final Config FIRST = read(Release.V0_1_0);
 
@@ -69,12 +64,12 @@ class OfferedSettingsTest {
     return ConfigFactory.parseFile(release.baselines().resolve("offered-settings.conf").toFile());
   }
 
-  /** The file of 0.2.0 has all variables and arguments of the first release too. */
+  /** Omits 0.1.0, because the file of 0.2.0 also lists all variables and arguments of 0.1.0. */
   static List<Release> releases() {
     return Release.since(Release.V0_2_0);
   }
 
-  /** Earlier files have no lists of includes, options and scripts. */
+  /** Returns the releases whose files also list includes, options and scripts. */
   static List<Release> releasesWithFullLists() {
     return Release.since(Release.V0_3_0);
   }
@@ -213,7 +208,7 @@ class OfferedSettingsTest {
     }
   }
 
-  /** An option that takes a value ends in {@code =}. */
+  /** Collects the options of a command and its subcommands. Appends {@code =} to each option that takes a value. */
   private static void addOptions(CommandSpec command, Map<String, List<String>> byCommand) {
     List<String> options = new ArrayList<>();
     command

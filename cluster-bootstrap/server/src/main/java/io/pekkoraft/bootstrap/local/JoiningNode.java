@@ -1,6 +1,6 @@
 package io.pekkoraft.bootstrap.local;
 
-/** The released main class of {@code bin/run-node ID --join}. */
+/** The main class of {@code bin/run-node ID --join}. Earlier releases published this name. */
 public final class JoiningNode {
   private JoiningNode() {}
 

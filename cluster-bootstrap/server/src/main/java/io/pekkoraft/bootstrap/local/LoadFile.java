@@ -3,7 +3,7 @@ package io.pekkoraft.bootstrap.local;
 import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.load.LoadCommand;
 
-/** The released main class of {@code bin/load}. */
+/** The main class of {@code bin/load}. Earlier releases published this name. */
 public final class LoadFile {
   private LoadFile() {}
 

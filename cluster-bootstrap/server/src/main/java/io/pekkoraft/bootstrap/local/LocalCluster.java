@@ -3,7 +3,7 @@ package io.pekkoraft.bootstrap.local;
 import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.demo.RunClusterCommand;
 
-/** The released main class of {@code bin/run-cluster}. */
+/** The main class of {@code bin/run-cluster}. Earlier releases published this name. */
 public final class LocalCluster {
   private LocalCluster() {}
 

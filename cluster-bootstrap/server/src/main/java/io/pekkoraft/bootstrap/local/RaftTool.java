@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 
-/** The released main class of {@code bin/raft}. */
+/** A main class for {@code bin/raft}. Earlier releases published this name. */
 public final class RaftTool {
   private RaftTool() {}
 

@@ -6,7 +6,7 @@ import io.pekkoraft.cli.offline.RecoverCommand;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The released main class of {@code bin/raft recover}. */
+/** A main class for {@code bin/raft recover}. Earlier releases published this name. */
 public final class RecoverTool {
   private RecoverTool() {}
 

@@ -6,7 +6,7 @@ import io.pekkoraft.cli.offline.RestoreCommand;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The released main class of {@code bin/raft restore}. */
+/** A main class for {@code bin/raft restore}. Earlier releases published this name. */
 public final class RestoreTool {
   private RestoreTool() {}
 

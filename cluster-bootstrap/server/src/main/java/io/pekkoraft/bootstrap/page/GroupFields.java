@@ -57,9 +57,7 @@ final class GroupFields {
         .toList();
   }
 
-  /**
-   * Shortens the description of a poisoned command, which the page already shows below the verdict.
-   */
+  /** Shortens an event about a command that could not be applied. The page already shows the full description below the verdict. */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null
         ? event

@@ -30,10 +30,10 @@ public interface Admin {
 
   Membership members();
 
-  /** Returns the member's verdict on the whole group; empty if it gives none. */
+  /** Returns the health of the whole group as this member judges it; empty if the member cannot report that. */
   Optional<Health> health();
 
-  /** Returns the facts from which a verdict can be derived if no member gives one. */
+  /** Returns the member's state, from which the tool computes the health if {@link #health} is empty. */
   Explanation report();
 
   /** Returns {@link io.pekkoraft.api.RaftGroup#record}. */

@@ -126,7 +126,7 @@ final class ArteryAdmin implements Admin {
     if (isSilent) { // The request was still sent, to detect when the process is back.
       throw RequestFailedException.noAnswer(false, "");
     }
-    // A status has the addresses stored in the log. Only an explanation has the current ones.
+    // status() returns the addresses stored in the log. Only why() returns the current ones.
     CompletionStage<Explanation> why = member.why(group, timeout);
     return NodeStatus.of(await(answer), await(why).status().configuration());
   }
@@ -165,10 +165,7 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
   }
 
-  /**
-   * If the member is not found, the group must confirm that, because an earlier removal may still
-   * be uncommitted.
-   */
+  /** Removes a member. Before it reports that there is no such member, it waits until the group has committed a configuration without it, because an earlier removal may still be uncommitted. */
   @Override
   public Membership remove(String id) {
     try {

@@ -129,7 +129,7 @@ public final class ArteryConnection implements AutoCloseable {
    * Returns the groups that have a member in the process.
    *
    * @param member as for {@link #open}
-   * @param grace as for a {@link Group}
+   * @param grace how long to wait for a group's other members after the first has answered
    */
   public ProcessGroups groups(String member, Duration grace) {
     Located found = locate(member);
@@ -224,7 +224,7 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Creates a handle from this connection's actor system and the Artery address of the process.
+  * Calls {@code create} with this connection's actor system and the Artery address of the process, and returns the result.
    *
    * @param member as for {@link #open}
    */

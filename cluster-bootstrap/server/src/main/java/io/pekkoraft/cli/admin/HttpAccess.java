@@ -37,10 +37,7 @@ public final class HttpAccess {
   private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
   private static final String HTTPS = "https";
 
-  /**
-   * Has a dummy TLS context, because loading the JDK's trusted certificates would take longer than
-   * the rest of a short command.
-   */
+  /** The client for plain HTTP. It has a dummy TLS context, because loading the JDK's trusted certificates would take longer than the rest of a short command. */
   private static final HttpClient PLAIN =
       builder()
           .sslContext(new SSLContext(null, null, "none") {})

@@ -107,9 +107,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
             "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
   }
 
-  /**
-   * Fills in only the fields that a verdict needs. The routes do not report the age of the state.
-   */
+  /** Builds an explanation from {@code /members} and {@code /status}. Only the fields that a health verdict needs are filled in. The age of the state is zero, because these routes do not report it. */
   @Override
   public Explanation report() {
     Membership members = members();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to one node over HTTP or HTTPS. Safe to use from any thread. */
 public final class NodeClient {
-  /** Longer than the five seconds within which a server answers or refuses a request by default. */
+  /** The request timeout. It exceeds the server's default timeout of five seconds. */
   public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private static final Pattern NAMED = Pattern.compile("(?i)(?:(https?)://)?([^/@?#\\s]+)/?");

@@ -35,7 +35,7 @@ public final class ProcessGroups {
 
   static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
 
-  /** A process waits up to this long for the journal before it answers with its inventory. */
+  /** Extra time for a process to send its inventory (its groups and journal partitions). The process may first wait this long for its journal. */
   private static final Duration INVENTORY_DELAY = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -48,7 +48,7 @@ public final class ProcessGroups {
 
   /**
    * @param maxTimeout the upper limit for the timeout of each request
-   * @param grace as for a {@link Group}
+   * @param grace how long to wait for a group's other members after the first has answered
    */
   ProcessGroups(
       ActorSystem<?> system,
@@ -125,7 +125,7 @@ public final class ProcessGroups {
   public ApplicationGroups ofApplication() {
     Duration timeout = Collections.min(List.of(maxTimeout, grace.plus(INVENTORY_DELAY)));
     BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
-    // A process of 0.3.0 has no inventory, and is found as a member of a group.
+    // A process of 0.3.0 sends no inventory, so look for such processes among a group's members.
     List<String> own = List.copyOf(unplaced().keySet());
     Map<String, List<Node>> holders =
         survey.older().isEmpty() ? new TreeMap<>() : holdersAmong(own.get(own.size() - 1));
@@ -236,7 +236,7 @@ public final class ProcessGroups {
     return partitions;
   }
 
-  /** Asks the members of a group which groups they run, and returns the nodes of each. */
+  /** Asks the members of a group which groups their processes run. Returns the nodes by group name. */
   private Map<String, List<Node>> holdersAmong(String group) {
     Map<String, List<Node>> holders = new TreeMap<>();
     List<Node> nodes =

@@ -20,15 +20,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Retires and reinstates the journal's storage nodes. This class only updates the placement table;
- * the placement then moves the replicas. Usable until the {@link ArteryConnection} is closed.
- */
+/** Retires and reinstates the nodes that store the journal's partitions. A retired node gives up all its replicas. This class only updates the placement table, and the journal then moves the replicas. Usable until the {@link ArteryConnection} is closed. */
 public final class StorageNodes {
-  /**
-   * The minimum timeout, which also applies near the deadline, so that a timeout does not hide the
-   * real cause of a failure.
-   */
+  /** The minimum timeout of a request. Without it, a request just before the deadline would time out and hide the real cause of a failure. */
   private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
 
   private final TableClient client;

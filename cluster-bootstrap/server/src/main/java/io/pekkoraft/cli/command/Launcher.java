@@ -148,7 +148,7 @@ public final class Launcher {
     return words.toArray(String[]::new);
   }
 
-  /** Returns whether the option has a value in any command below this one. */
+  /** Returns whether the option takes a value in any subcommand of {@code parent}, at any depth. */
   private static boolean takesValue(CommandLine parent, String option) {
     for (CommandLine command : parent.getSubcommands().values()) {
       OptionSpec known = command.getCommandSpec().optionsMap().get(option);

@@ -70,10 +70,7 @@ public final class ClusterFile {
     return List.copyOf(ids);
   }
 
-  /**
-   * Returns the file's entries, or none if no node has data, because a new group would wait for
-   * every listed node before it forms.
-   */
+  /** Returns the file's entries, or an empty list if no node has data. A new group must not inherit old entries, because it waits for every listed node before it forms. */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }

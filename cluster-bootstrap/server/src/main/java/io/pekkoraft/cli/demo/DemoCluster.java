@@ -105,11 +105,7 @@ final class DemoCluster {
     }
   }
 
-  /**
-   * Returns true once all running members agree on a leader, and false if all nodes have exited.
-   * The report of an exit is delayed until a leader can tell whether the node is a member, because
-   * a removed node that has lost its data is expected to exit.
-   */
+  /** Returns true once all running members agree on a leader, and false if all nodes have exited or shutdown has begun. A removed node that has lost its data is expected to exit, so an exit is reported only after a leader has had time to say whether the node is still a member. */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
     long allLivedAt = start;
@@ -209,7 +205,7 @@ final class DemoCluster {
     event(Map.of("event", "ended", "id", child.id(), "detail", how));
   }
 
-  /** Prints a line of JSON with {@code --json}, and nothing without. */
+  /** Prints the event as a line of JSON. Does nothing unless {@code --json} is given. */
   private void event(Map<String, Object> fields) {
     console.result(fields, List.of());
   }

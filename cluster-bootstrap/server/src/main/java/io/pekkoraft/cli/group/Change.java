@@ -32,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Changes the members or the leader of one or more groups, and retries until the change succeeds,
  * is refused or times out.
  *
- * <p>The requests carry no idempotency key. They name the desired state, so they are safe to
- * repeat, and looking up a key would need a working state machine, which a leader that is being
- * replaced may lack.
+ * <p>The requests name the desired state, so they are safe to repeat without an idempotency key. A key would also be harmful: its lookup needs a working state machine, and the leader may be replaced precisely because its state machine has failed.
  */
 final class Change {
   /** The placeholder name for the group of a single-group command. The output omits it. */
@@ -218,7 +216,8 @@ final class Change {
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);
-          // A remote leader may forbid the request, while a member on this machine forwards it.
+          // The leader may forbid requests from other machines, so try the other members too. One
+          // that runs on this machine accepts the request and forwards it.
           if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
             break;
           }

@@ -62,10 +62,7 @@ public final class MemberChanges {
     return forOutput(application.toLeave(id), application.asked());
   }
 
-  /**
-   * Rejects {@code --learner} if the journal is placed, because the placement promotes every node
-   * whose own settings allow it to vote.
-   */
+  /** Rejects {@code --learner} if the journal places its partitions automatically. That placement makes every node a voter unless the node's own settings forbid it. */
   private static void requireCanLearn(String id, ApplicationGroups application) {
     if (application.hasPlacement()) {
       throw RequestFailedException.refused(
@@ -117,8 +114,8 @@ public final class MemberChanges {
         requireCanLearn(id, application);
         return add(console, application, process.meantForAll(), deadline);
       }
-      // A node may not start the coordination group until its first singleton starts. Scripts for
-      // an application with one group must not have to wait for that.
+      // If the application has only one group of its own, require only that one. The new node
+      // might not start the coordination group until its first singleton starts.
       Set<String> required = process.only().map(Set::of).orElseGet(process::meantForAll);
       Map<String, Group> first = concerned(application, required);
       return new Change(console, first, deadline)
@@ -146,10 +143,7 @@ public final class MemberChanges {
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    /**
-     * Returns the awaited groups and those that the node has joined. If there are none, returns all
-     * groups.
-     */
+    /** Returns the groups to change: those in {@code awaited}, and those that the node has joined. If there are none, returns all groups. */
     private Map<String, Group> concerned(ApplicationGroups application, Set<String> awaited) {
       Map<String, Group> groups = application.toJoin();
       Map<String, Group> others = new LinkedHashMap<>(groups);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes keys in batches, with at-least-once delivery. A failed batch is retried at another node,
  * so a load survives leader changes and node crashes. The requests carry no idempotency keys,
- * because so many keys would fill the table that all clients share.
+ * because one per batch would fill the server's idempotency table, which all clients share.
  *
  * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and
  * the other nodes are already warmed up.

@@ -41,7 +41,7 @@ abstract class RebuildCommand extends Subcommand {
           "nothing was changed", RequestFailedException.refused("Refused", refused.getMessage()));
       return refused.exitCode() == OperatorException.CONFIGURATION ? WRONG_USE : NOT_DONE;
     } catch (IOException failed) {
-      // The message of a subclass may be a bare path.
+      // For subclasses of IOException, the message may be only a path, so print the type too.
       boolean isSentence = failed.getClass() == IOException.class;
       throw RequestFailedException.refused(
           "NotWritten", String.valueOf(isSentence ? failed.getMessage() : failed));

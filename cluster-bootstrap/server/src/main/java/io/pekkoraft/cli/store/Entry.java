@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A key with its value.
  *
  * @param value null if the key was deleted
- * @param revision 0 outside of a map
+ * @param revision the key's revision; 0 for a key that does not belong to a map
  */
 @SuppressWarnings("ArrayRecordComponent") // printed, not compared
 record Entry(String key, byte @Nullable [] value, long revision) {

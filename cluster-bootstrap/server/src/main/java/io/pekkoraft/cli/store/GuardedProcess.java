@@ -11,11 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a program only as long as a lock is held. Until it is closed, a signal that ends this
- * process is passed on to the program and its children, and the process waits for all of them, so
- * that the lock is released only afterwards.
- */
+/** Runs a program only as long as a lock is held. If this JVM receives a termination signal before {@link #close}, it terminates the program and its children. It then waits for all of them to exit, so that the lock is not released while they run. */
 final class GuardedProcess implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 

@@ -143,7 +143,7 @@ record Keys(Store store, String map, Duration retryTimeout) {
         });
   }
 
-  /** After a linearizable read of any key, a node has applied all confirmed writes. */
+  /** Waits until the node has applied all confirmed writes, by making a linearizable read of an arbitrary key. */
   private static void catchUp(NodeClient client) {
     try {
       client.send(client.request("/kv/-")).close();

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * connection while it waits.
  */
 final class Lock {
-  /** A node lets a request wait for no more than a few seconds. */
+  /** How long one request waits for the lock. Nodes limit that wait to a few seconds. */
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
   /**

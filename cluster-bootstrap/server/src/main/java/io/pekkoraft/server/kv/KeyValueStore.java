@@ -135,7 +135,7 @@ public final class KeyValueStore implements StateMachine {
     return result.toBytes();
   }
 
-  /** Deletes the first keys that have the prefix. */
+  /** Deletes up to {@code most} keys that have the prefix, in key order. */
   PrefixDeletion.Result deletePrefix(long index, String prefix, int most) {
     View now = view;
     Iterator<String> keys = now.entries().tailMap(prefix, true).keySet().iterator();

@@ -19,9 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's state machine, which combines a key-value store and the structures. If there are no
- * structures, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2,
- * the structures' snapshot and the store's snapshot.
+ * The server's state machine, which combines a key-value store and the structures (maps, counters and locks). If no structure has been used, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
  */
 public final class ServerState implements StateMachine, SessionUsage {
   /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
@@ -33,7 +31,7 @@ public final class ServerState implements StateMachine, SessionUsage {
   /** The heap overhead of one item of a decoded answer. */
   private static final int ITEM_BYTES = 100;
 
-  /** A page is one array, and a small heap may lack the contiguous space for a larger one. */
+  /** The maximum size of a page of map entries. It is small because each page needs one contiguous array. */
   private static final int HTTP_PAGE_BYTES = 1 << 20;
 
   private static final byte[] NO_BYTES = {};
@@ -90,10 +88,7 @@ public final class ServerState implements StateMachine, SessionUsage {
     return version >= DELETES_MANY_VERSION;
   }
 
-  /**
-   * Version 2 enables version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes}
-   * and {@link PrefixDeletion}.
-   */
+  /** Returns the newest version of this state machine. Version 2 switches {@link Structures} to its own version 2. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}. */
   @Override
   public int newestVersion() {
     return DELETES_MANY_VERSION;
@@ -127,7 +122,8 @@ public final class ServerState implements StateMachine, SessionUsage {
     }
     boolean isOfPrefix = PrefixDeletion.owns(command);
     if ((isOfPrefix || KeyValueCommand.Codec.isDeletes(command)) && !deletesMany()) {
-      // No node proposes this. An older member would throw too, so the states stay equal.
+      // No node proposes these commands before version 3 is active. If one arrives anyway, throw
+      // as an older member would, so that all members keep the same state.
       throw new IllegalArgumentException("a key-value command with the operation " + command[1]);
     }
     return isOfPrefix

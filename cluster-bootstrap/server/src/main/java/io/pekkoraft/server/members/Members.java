@@ -107,11 +107,7 @@ public final class Members {
 
   // --- membership changes
 
-  /**
-   * Changes the members. A request with {@code id} makes that member a voter, or with {@code votes:
-   * false} a learner, which need not have joined yet. A request with {@code members} replaces the
-   * whole list, if the current list equals {@code expected}.
-   */
+  /** Changes the members. A request with {@code id} makes that member a voter. With {@code votes: false}, it makes the member a learner, even if the member has not joined yet. A request with {@code members} replaces the whole list, provided that the current list equals {@code expected}. */
   public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
     return change(
         present -> {
@@ -263,7 +259,7 @@ public final class Members {
    * Lists the members and their roles. A leader also reports each member's replication progress.
    */
   public CompletionStage<MembersResponse> show() {
-    // A status has the addresses stored in the log. Only an explanation has the current ones.
+    // status() returns the addresses stored in the log. Only why() returns the current ones.
     return group
         .status()
         .thenCombine(

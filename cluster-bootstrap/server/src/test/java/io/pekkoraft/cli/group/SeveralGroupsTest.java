@@ -67,7 +67,7 @@ class SeveralGroupsTest {
   }
 
   @Test
-  void one_group_that_refuses_fails_the_removal_while_the_others_go_on() {
+  void a_removal_fails_if_one_group_refuses_but_still_changes_the_other_groups() {
     group("journal", noLeader);
     group("coordination", noMajority);
     assertThat(remove(LONG_WAIT)).isEqualTo(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class JournalLinesTest {
   @Test
-  void an_empty_list_explains_how_to_monitor_projections_with_offsets_in_a_database() {
+  void an_empty_list_of_projections_suggests_raft_journal_end() {
     assertThat(JournalLines.projections(List.of()))
         .singleElement()
         .asString()

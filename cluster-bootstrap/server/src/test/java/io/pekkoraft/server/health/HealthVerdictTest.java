@@ -133,7 +133,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void a_voter_that_the_leader_cannot_reach_is_unavailable_even_if_it_answers_the_survey() {
+  void a_voter_counts_as_unavailable_whenever_the_leader_cannot_reach_it() {
     assertVerdict(
         Level.DEGRADED,
         "2 of 3: one more loss stops writes. a leads. c is unavailable.",

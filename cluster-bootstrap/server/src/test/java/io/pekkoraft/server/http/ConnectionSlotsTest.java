@@ -25,7 +25,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void a_request_replaces_the_longest_idle_connection_but_no_busy_one_or_watch() {
+  void a_new_connection_replaces_the_longest_idle_one_and_never_a_busy_one() {
     table.get(0).requested();
     table.get(1).requested();
     table.get(1).beginLong(WATCH);
@@ -49,7 +49,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void a_connection_is_refused_only_if_all_beyond_the_limit_are_busy() {
+  void a_connection_is_refused_if_all_connections_beyond_the_limit_are_busy() {
     IntStream.range(0, ConnectionSlots.BEYOND).forEach(i -> open(100 + i).requested());
     assertThat(slots.open(() -> {})).isEmpty();
   }

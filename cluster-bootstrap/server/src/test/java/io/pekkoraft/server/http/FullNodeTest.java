@@ -143,7 +143,7 @@ class FullNodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PUT /kv/%d", "PUT /map/m/%d", "POST /kv"})
-  void the_store_does_not_outgrow_its_limit_through_a_lagging_node(String line) {
+  void writes_at_a_lagging_node_do_not_overfill_the_store(String line) {
     ServerState leader = new ServerState();
     node.leaderAhead = leader;
     String last = "";
@@ -235,7 +235,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_retry_gets_its_first_answer_from_a_full_store() {
+  void a_retry_gets_the_original_answer_even_if_the_store_is_full() {
     String batch = lines(3, "{\"key\":\"%d\",\"value\":\"" + "v".repeat(40_000) + "\"}\n");
     List<String> requests =
         List.of("PUT /kv/a", "PUT /map/m/a", "POST /kv", "POST /locks/job?owner=ann&ttl=10m");
@@ -306,7 +306,7 @@ class FullNodeTest {
   }
 
   @Test
-  void old_values_count_as_long_as_a_snapshot_needs_them() {
+  void deleted_values_count_against_the_limit_while_a_snapshot_needs_them() {
     fill("/kv/");
     CapturedState snapshot = node.state.capture();
     assertThat(ask("DELETE /kv?all=true", "")).startsWith("200");
@@ -395,7 +395,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_listing_does_not_keep_the_state_that_a_snapshot_replaces() throws IOException {
+  void a_listing_is_aborted_when_a_snapshot_replaces_the_state() throws IOException {
     ask("PUT /kv/a", "v");
     HttpResponse listing = answer("GET /kv-local", "", "");
     node.state.restore(new ByteArrayInputStream(snapshot()));
@@ -543,7 +543,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_body_that_takes_the_whole_budget_leaves_room_for_its_own_chunks() throws IOException {
+  void a_chunked_upload_succeeds_even_if_it_takes_the_whole_budget() throws IOException {
     String line = "{\"key\":\"k\",\"value\":\"" + "x".repeat(500_000) + "\"}\n";
     String request =
         "POST /kv HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
@@ -559,7 +559,7 @@ class FullNodeTest {
   }
 
   @Test
-  void unfinished_heads_and_chunks_count_against_the_budget() throws IOException {
+  void incomplete_headers_and_chunks_count_against_the_budget() throws IOException {
     InetSocketAddress address = listen();
     String head = "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     String headers = ("X: " + "x".repeat(8000) + "\r\n").repeat(30);

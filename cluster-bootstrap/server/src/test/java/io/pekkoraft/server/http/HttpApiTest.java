@@ -314,7 +314,7 @@ class HttpApiTest {
   }
 
   @Test
-  void unknown_paths_and_methods_are_refused_with_the_valid_ones() {
+  void the_error_for_an_unknown_path_or_method_lists_the_valid_ones() {
     assertAnswer(get("/other"), 404, "/kv/KEY");
     assertAnswer(post("/kv/k"), 405, "GET, HEAD, PUT, DELETE");
     assertAnswer(delete("/status"), 405, "GET");

@@ -113,7 +113,7 @@ class HttpServerTest {
   }
 
   @Test
-  void the_request_that_the_status_suggests_skips_the_poisoned_command() throws IOException {
+  void the_status_suggests_a_working_request_to_skip_a_poisoned_command() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     String status = ask("GET /status", "");
     assertThat(status).contains("\"cause\":\"no code\"", "curl -X POST 'http://127.0.0.1:");
@@ -223,7 +223,7 @@ class HttpServerTest {
   }
 
   @Test
-  void an_oversized_body_is_refused_with_the_limit_and_the_name_of_its_setting()
+  void the_error_for_an_oversized_body_names_the_limit_and_its_setting()
       throws IOException {
     for (int bytes : List.of(1001, 9 << 20, 20 << 20)) {
       String answer = ask("PUT /kv/k", "v".repeat(bytes));
@@ -292,7 +292,7 @@ class HttpServerTest {
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
   }
 
-  /** If the accept backlog overflows, a client is not refused, but spends seconds retrying. */
+  /** The accept backlog must hold all these clients. If it overflowed, a client would spend seconds retrying. */
   @Test
   void all_clients_of_a_dead_node_can_connect_to_another_node_at_once() throws IOException {
     List<Socket> clients = new ArrayList<>();
@@ -305,7 +305,7 @@ class HttpServerTest {
   }
 
   @Test
-  void beyond_the_limit_of_busy_connections_requests_are_refused_and_probes_are_answered()
+  void only_probes_are_answered_when_all_connections_are_busy()
       throws IOException {
     List<Socket> clients = new ArrayList<>();
     ActorSystem<Void> small = withLimit(2);

@@ -40,9 +40,9 @@ class LockRouteTest {
         .replaceFirst("(?s).*\"token\":([0-9]+).*", "$1");
   }
 
-  /** A withdrawal could arrive late, when another request of the same owner has the lock. */
+  /** The node must not propose a command that leaves the queue. Such a command could arrive late and revoke a later grant to the same owner. */
   @Test
-  void a_wait_expires_by_log_time_without_proposing_a_withdrawal() {
+  void a_queued_request_expires_without_a_further_command() {
     acquire("ann");
     CompletableFuture<HttpResponse> bob =
         curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=1ms'");
@@ -125,7 +125,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_retry_of_a_refused_request_is_refused_again_when_the_lock_is_free() {
+  void a_retry_of_a_refused_request_is_refused_even_if_the_lock_is_now_free() {
     acquire("ann");
     String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s'  # Held";
     String first = curl.type(request);
@@ -167,10 +167,7 @@ class LockRouteTest {
     curl.type(release + "  # 204");
   }
 
-  /**
-   * Advances the wall clock, so that a command with a timestamp would differ from its earlier
-   * attempt.
-   */
+  /** Waits for the wall clock to advance. If commands contained a timestamp, a retry would then differ from the first attempt. */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
     Waiting.await("the next millisecond").until(() -> System.currentTimeMillis() != now);

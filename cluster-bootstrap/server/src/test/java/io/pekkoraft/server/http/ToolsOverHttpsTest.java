@@ -170,7 +170,7 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void a_backup_into_a_directory_is_a_set_that_can_be_verified() throws Exception {
+  void a_backup_into_a_directory_creates_a_verifiable_backup_set() throws Exception {
     String plain = "127.0.0.1:" + serve(HttpProtection.none());
     Path sets = Files.createDirectory(Path.of(file("sets")));
     assertThat(raft(1, "backup", sets.toString(), "--node", plain)).contains("the disk is full");

@@ -69,7 +69,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_watch_that_breaks_after_any_line_continues_with_the_next_one() {
+  void a_watch_can_resume_from_the_cursor_of_any_line() {
     String cursor = cursorOfMap();
     curl("curl -X PUT --data-binary 1 /map/other/a");
     String put = "{\"key\":\"%s\",\"value\":\"1\"}";
@@ -85,7 +85,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_watch_that_breaks_before_its_first_line_continues_from_its_header() {
+  void a_watch_can_resume_from_the_cursor_in_its_response_header() {
     String cursor = watch("").getHeader("Raft-Cursor").orElseThrow().value();
     curl("curl -X PUT --data-binary 1 /map/m/b");
     assertThat(lines(watch("?cursor=" + cursor), 1).get(0).getString("key")).isEqualTo("b");

@@ -162,7 +162,7 @@ class ServerStateTest {
   }
 
   @Test
-  void a_page_of_a_map_holds_4_mib_for_programs_and_1_mib_for_http() {
+  void a_page_of_a_map_holds_4_mib_for_the_java_api_and_1_mib_for_http() {
     ServerState state = new ServerState();
     for (int index = 1; index <= 12; index++) {
       Change put = new Change(Change.Kind.PUT, "m/" + index, new byte[400_000], 0, 0, false);

@@ -24,11 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The HTTP requests of a release keep their answers. Each line of its {@code requests.txt} has a
- * request and, after {@code #}, the status, headers and JSON fields that the release answered with.
- * Answers may gain headers and fields.
- */
+/** Checks that HTTP requests still get the responses that earlier releases gave. Each line of a release's {@code requests.txt} has a request, then {@code #}, then the status, headers and JSON fields of the response. Responses may gain headers and fields. */
 class OfferedRoutesTest {
   private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
 
@@ -60,7 +56,7 @@ class OfferedRoutesTest {
   @MethodSource("releases")
   void each_request_gets_the_status_headers_and_fields_that_the_release_gave(Release release)
       throws IOException {
-    if (release != Release.V0_2_0) { // which knew only version 1 of the store
+    if (release != Release.V0_2_0) { // Release 0.2.0 knew only version 1 of the store.
       useNewestVersion();
     }
     List<String> lines = Files.readAllLines(release.baselines().resolve("requests.txt"));

@@ -27,7 +27,7 @@ public final class BackupRoute {
   public static final String SNAPSHOT = "/snapshot";
   public static final String BACKUP = "/backup";
 
-  /** Shorter than the idle timeout of a connection. */
+  /** The timeout of a snapshot or a backup. It is shorter than the idle timeout of a connection. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final String STALE = "consistency=local";

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of {@code GET /status}.
  *
- * <p>Each released form of a status has its own mapping, because their names and nesting differ and
- * scripts rely on them.
+ * <p>This mapping is not shared with the status page or {@code raft status --json}. Their JSON has other field names and nesting, and scripts rely on each format.
  */
 final class StatusJson {
   private StatusJson() {}

@@ -32,7 +32,7 @@ final class ManyWrites {
   /** The maximum number of pending commands per request, which leaves room for other requests. */
   private static final int IN_FLIGHT = 8;
 
-  /** Larger batches are no cheaper per write, and delay other requests. */
+  /** The size limit of a batch. Larger batches are no cheaper per write, and delay other requests. */
   private static final int MAX_BATCH_BYTES = 60 << 10;
 
   /** The size of the key's and the value's length fields in {@link Puts}. */
@@ -84,8 +84,9 @@ final class ManyWrites {
     if (!once.isGiven() || commands.size() < 2) {
       return new ManyWrites().run(commands, write, materializer);
     }
-    // Each part has its own key, so reuse of the client's key must be detected up front. The digest
-    // detects an earlier multi-part request, and the first part detects any other request.
+    // Each batch gets its own key, derived from the client's. Before writing the rest, check that
+    // the client has not used its key for another request. The digest command is rejected if that
+    // request had several batches, and the first batch is rejected if it had only one command.
     String digest =
         IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
     return propose

@@ -34,7 +34,7 @@ public final class RequestMemory {
   public static final AttributeKey<Runnable> DROP_CONNECTION =
       AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
 
-  /** The lease of the connection's {@code UnparsedInput}, through which the body has to pass. */
+  /** The attribute with the connection's lease for input that the HTTP parser still buffers. See {@code UnparsedInput}. */
   public static final AttributeKey<MemoryBudget.Lease> INPUT_LEASE =
       AttributeKey.create("pekko-raft-input-lease", MemoryBudget.Lease.class);
 
@@ -165,7 +165,8 @@ public final class RequestMemory {
               if (!lease.resize((long) ANSWER_COPIES * allowed)) {
                 return refused(refuse(Resource.BUFFERS));
               }
-              // The state is at least as new as at the first read, so its consistency holds.
+              // notBefore() is enough for the second read: it sees a state at least as new as
+              // the first read did, so the requested consistency still holds.
               return read(
                   client,
                   new BoundedQuery(query.query(), allowed),

@@ -18,7 +18,7 @@ public final class UsageReport {
   public static Explanation addTo(Explanation why, List<Usage> usage) {
     Set<String> labels =
         usage.stream().map(one -> one.resource().label()).collect(Collectors.toSet());
-    // The group lists its idempotency keys too, but the node's limit is reached first.
+    // Drop the group's own entry for idempotency keys, because the node's limit is reached first.
     Stream<Explanation.Queue> others =
         why.queues().stream().filter(queue -> !labels.contains(queue.name()));
     return new Explanation(
@@ -38,10 +38,7 @@ public final class UsageReport {
             .collect(Collectors.joining("; ")));
   }
 
-  /**
-   * Returns a queue that is at its limit if and only if the resource is full. Readers of the report
-   * rely on that.
-   */
+  /** Converts a usage to a queue entry. The entry is at its limit if and only if the resource is full, because that is how readers of the report detect a full resource. */
   private static Explanation.Queue queue(Usage usage) {
     long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);
     return new Explanation.Queue(usage.resource().label(), holds, usage.limit());

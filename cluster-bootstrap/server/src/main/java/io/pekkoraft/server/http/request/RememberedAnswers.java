@@ -25,13 +25,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Implements {@code Idempotency-Key} for requests that are not commands of the state machine:
- * membership changes, transfers and skips.
+ * Implements {@code Idempotency-Key} for requests that are not commands of the state machine: membership changes, leadership transfers, and skipping a command that cannot be applied.
  *
- * <p>A successful response is stored in the group's structures, with a time to live, before it is
- * sent. Members of every release support that, and a retry at any node finds the response there. If
- * no response was stored, the retry runs again, which is safe because these requests name the
- * desired state.
+ * <p>Before a successful response is sent, it is stored as a replicated map entry with a time to live. Members of every release support such entries, so a retry at any node finds the response. If no response was stored, the retry runs again, which is safe because these requests name the desired state.
  */
 public final class RememberedAnswers {
   /** HTTP clients cannot access keys with this prefix, because a map's name is never empty. */
@@ -96,7 +92,8 @@ public final class RememberedAnswers {
         .status()
         .thenCompose(
             status ->
-                // A member that has stopped applying answers no read until the skip is done.
+                // Omit the lookup if the member has stopped applying commands. It answers no
+                // reads until the failing command is skipped.
                 status.stopped() != null
                     ? CompletableFuture.completedFuture(Optional.<HttpResponse>empty())
                     : group

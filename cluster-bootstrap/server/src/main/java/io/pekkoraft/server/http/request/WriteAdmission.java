@@ -21,13 +21,10 @@ import java.util.function.Supplier;
  * the same results on members with different heap sizes.
  */
 public final class WriteAdmission {
-  /** While the store is not full, one value of the largest size always fits. */
+  /** How far a write may exceed the limit of a store that is not yet full. It lets one value of the largest size fit. */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
-  /**
-   * A full store allows overwrites until the old values that a snapshot retains reach one eighth of
-   * the store's limit.
-   */
+  /** Limits overwrites in a full store. A snapshot in progress keeps overwritten values in memory, so overwrites are refused once those values reach one eighth of the store's limit. */
   private static final int KEPT_PART = 8;
 
   private WriteAdmission() {}
@@ -76,10 +73,7 @@ public final class WriteAdmission {
     return !limits.usage(Resource.STORE).isFull();
   }
 
-  /**
-   * Proposes a command of the structures if there is room for it. A request for a lock is always
-   * proposed: only the caller knows whether it needs {@link #admitsOwner}.
-   */
+  /** Proposes a map, counter or lock command if there is room for it. A lock request is always proposed. The caller must check {@link #admitsOwner} if that request would add an owner. */
   public static CompletionStage<Outcome> propose(
       RequestMemory memory, Command command, Supplier<CompletionStage<Outcome>> proposal) {
     NodeLimits limits = memory.limits();

@@ -55,7 +55,7 @@ final class PemBlocks {
     return certificates.isEmpty() ? binaryCertificates(file) : certificates;
   }
 
-  /** The JDK also reads DER and PKCS #7, in which some authorities deliver certificates. */
+  /** Reads certificates in DER or PKCS #7, the formats that some certificate authorities deliver. */
   private static List<X509Certificate> binaryCertificates(SecretFile file) {
     List<X509Certificate> certificates;
     try (InputStream in = Files.newInputStream(file.path())) {

@@ -58,7 +58,7 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
       }
     }
     if (request.protocol().equals(HttpProtocols.HTTP_1_0)) {
-      // By default nginx adds no header and sets Host to this node's address, but uses HTTP/1.0.
+      // Catches nginx: by default it adds no header and rewrites Host, but it uses HTTP/1.0.
       return Optional.of("it uses HTTP/1.0, as proxies do");
     }
     return isOwn(host(request))

@@ -31,7 +31,7 @@ public final class ItemJson {
    * Renders one entry. A binary value is encoded in Base64, and a deleted key has the value null.
    *
    * @param prefix is left out of the key
-   * @param more further fields, whose names sort between "base64" and "value"
+   * @param more further fields. Their names must sort between "base64" and "value", so that the object's fields stay in alphabetical order
    */
   public static Stream<Supplier<String>> object(String prefix, Item item, Map<String, ?> more) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>(more);

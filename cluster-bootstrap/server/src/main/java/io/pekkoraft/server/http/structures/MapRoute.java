@@ -89,7 +89,9 @@ final class MapRoute {
           (answer, index) -> StructureCalls.json("revision", index));
     }
     String after = asked.parameter("after", "");
-    long epoch = asked.group().epoch(); // before the read: if it changes, the cursor is refused
+    // Take the epoch before the read. If a restore happens in between, the cursor then has the
+    // old epoch, and a watch rejects it.
+    long epoch = asked.group().epoch();
     return calls.read(
         asked,
         new Query(
