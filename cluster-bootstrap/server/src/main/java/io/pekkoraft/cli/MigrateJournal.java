@@ -96,18 +96,18 @@ public final class MigrateJournal implements Callable<Integer> {
 
   @Option(
       names = "--allow-missing-ids",
-      description = "go on if the source has nothing for some of those ids")
+      description = "continue if the source has no data for some of the listed ids")
   boolean allowMissingIds;
 
   @Option(
       names = "--skip-unreadable",
-      description = "leave out what cannot be deserialized, if a later snapshot replaces it")
+      description = "skip data that cannot be deserialized, if a later snapshot supersedes it")
   boolean skipUnreadable;
 
   @Option(
       names = "--tagger",
       paramLabel = "CLASS",
-      description = "a BiFunction from an id and an event or state to its set of tags")
+      description = "a BiFunction (persistence id, event or state) that returns the set of tags")
   @Nullable Class<?> tagger;
 
   @Option(names = "--no-tags", description = "the application uses no tags")
@@ -151,7 +151,7 @@ public final class MigrateJournal implements Callable<Integer> {
       boolean copies = action == Action.IMPORT || action == Action.EXPORT;
       if (copies && List.of(journal, snapshots, states).contains("")) {
         throw OperatorException.configuration(
-            "give --journal, --snapshots and --states, each with a plugin id or with none.");
+            "give --journal, --snapshots and --states, each with a plugin id or the word none.");
       }
       system =
           ActorSystem.create(

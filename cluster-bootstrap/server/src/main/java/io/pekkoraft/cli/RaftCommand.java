@@ -40,9 +40,9 @@ import picocli.CommandLine.HelpCommand;
     description = {
       "Run, use and administer a group of pekko-raft. See raft COMMAND --help.",
       "",
-      "Commands ask the nodes that --node names, the application that --member names, or else the"
-          + " cluster that run-cluster has started. Exit codes: 0 done, 1 not done or outcome"
-          + " unknown (the message says which), 2 wrong use.",
+      "Commands contact the servers given with --node, or the application given with --member. By"
+          + " default they contact the local cluster of run-cluster. Exit codes: 0 done, 1 not"
+          + " done or outcome unknown (the message says which), 2 usage error.",
       "",
       "  PEKKO_RAFT_TOOL_NODES         the default for --node",
       "  PEKKO_RAFT_HTTP_TOKEN_FILE    a file with the token",

@@ -95,8 +95,8 @@ public final class ConfigurationFile {
     unknown.removeAll(ConfigFactory.defaultReferenceUnresolved().root().keySet());
     if (!unknown.isEmpty()) {
       LOG.warn(
-          "the configuration file has {} at the top level, where the node does not read it; its"
-              + " settings belong inside pekko-raft { } or pekko { }",
+          "the configuration file has {} at the top level, which the node ignores; settings for"
+              + " the node belong inside pekko-raft { } or pekko { }",
           unknown);
     }
   }

@@ -99,12 +99,13 @@ final class ConfigurationLoader {
               + MEMBERS
               + " = "
               + node.members().stream().map(ListedMember::id).toList()
-              + ". The server is always a member, so correct the id. To add it as a new"
-              + " voter, add it to that list and set pekko-raft.node.join = true.");
+              + ". The server is always a member, so correct the id. To make this node a new"
+                    + " voter, add it to that list and set pekko-raft.node.join = true.");
     }
     if (node.addresses().from() != From.CONFIGURATION) {
       throw OperatorException.configuration(
-          "pekko-raft.addresses.from: the server finds the others by configuration only.");
+          "pekko-raft.addresses.from: the server can find the other members only through the"
+              + " configuration.");
     }
     String bindHost = config.getString(NODE + "bind-host");
     List<? extends Config> listed = config.getConfigList(MEMBERS);
@@ -210,11 +211,11 @@ final class ConfigurationLoader {
           path
               + " is "
               + bytes
-              + " bytes: with its key such a value needs commands of "
+              + " bytes: such a value and its key need commands of "
               + command
               + ", and pekko-raft.max-command-bytes allows "
               + protocol.maxCommandBytes()
-              + ". Change one of them, on all members.");
+              + ". Change one of the two settings on all members.");
     }
     return (int) bytes;
   }

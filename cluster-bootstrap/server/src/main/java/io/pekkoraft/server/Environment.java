@@ -142,7 +142,7 @@ final class Environment {
             "unknown variable " + name + " in the environment; did you mean " + meant + "?");
       }
     }
-    LOG.warn("the variable {} is ignored; known are {}", name, known);
+    LOG.warn("the variable {} is ignored; the known variables are {}", name, known);
   }
 
   /** Parses a comma-separated list of {@code id@host:port[/http-port][/witness]}. */
@@ -159,7 +159,7 @@ final class Environment {
             MEMBERS
                 + " must be a list like a@host:2551/8081,b@host:2552/8082; '"
                 + listed.strip()
-                + "' is not like that");
+                + "' does not have that format");
       }
       Map<String, Object> member = new LinkedHashMap<>();
       member.put("id", entry.substring(0, at).strip());

@@ -32,7 +32,7 @@ public final class PortCheck {
               + key
               + "): "
               + refused.getMessage()
-              + ". Is another process, or this node already, running there?");
+              + ". Is this node already running, or does another process use the port?");
     } catch (UnknownHostException unknown) {
       throw OperatorException.configuration(
           "the " + what + " cannot listen at '" + host + "' (" + key + "): unknown host.");

@@ -69,7 +69,8 @@ final class ProtectionSettings {
           && !isWritten
           && sources.stream().anyMatch(source -> sets(source, path))) {
         throw OperatorException.configuration(
-            "%s is configured, but an empty value (%s) would switch it off. Remove the empty value, or give it a file's name."
+            ("%s is configured, but an empty value (%s) would switch it off. Remove the empty"
+                + " value, or replace it with a file name.")
                 .formatted(path, origin.description()));
       }
     }

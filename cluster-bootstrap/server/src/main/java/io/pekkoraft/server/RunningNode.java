@@ -137,7 +137,7 @@ final class RunningNode implements ServedNode {
               @Override
               public void failed(String reason, Throwable cause) {
                 if (hasReported) {
-                  onFailure.accept(OperatorException.failed("the node takes no part: " + reason));
+                  onFailure.accept(OperatorException.failed("the node can no longer take part in the group: " + reason));
                 }
               }
             });

@@ -35,8 +35,8 @@ import picocli.CommandLine.ParameterException;
       "  PEKKO_RAFT_HTTP_PROTECT_READS=true    reads need the token or a certificate too",
       "  PEKKO_RAFT_LOG_LEVEL                  INFO, or DEBUG for single messages",
       "",
-      "Exit codes: 0 stopped when told to, 2 wrong configuration, 3 this node must not take part as"
-          + " it is, 4 its storage failed while it ran."
+      "Exit codes: 0 stopped on request, 2 invalid configuration, 3 the node cannot safely take"
+          + " part in its current state, 4 storage failed while the node ran."
     },
     footerHeading = "%nExamples:%n",
     footer = "  raft server --config /etc/pekko-raft/node.conf")
@@ -72,7 +72,7 @@ public final class ServerCommand {
       throw OperatorException.configuration(
           "unknown arguments: "
               + String.join(" ", arguments)
-              + ". There is --config FILE, --version and --help.");
+              + ". The options are --config FILE, --version and --help.");
     }
   }
 }

@@ -186,8 +186,8 @@ final class ArteryAdmin implements Admin {
   @Override
   public String record() {
     throw new IllegalArgumentException(
-        "records are fetched over HTTP; an application writes RaftGroup.record() into files, and"
-            + " raft incident FILE... draws them");
+        "records can be fetched only over HTTP. In an application, save RaftGroup.record() to"
+            + " files, and run raft incident FILE... on them");
   }
 
   @Override
@@ -203,8 +203,8 @@ final class ArteryAdmin implements Admin {
   private static RequestFailedException onlyOverHttp() {
     return RequestFailedException.refused(
         "Impossible",
-        "an application does that itself, with RaftGroup.snapshot; the server is asked by"
-            + " --node");
+        "this command does not work with --member. In an application, call RaftGroup.snapshot;"
+            + " for the server, use --node");
   }
 
   private static JsonFields body(CompletionStage<MembersResponse> asked) {

@@ -105,8 +105,8 @@ public final class ArteryConnection implements AutoCloseable {
               + place
               + " ("
               + refused.getMessage()
-              + "): is the application up, and is that its pekko.remote.artery.canonical.hostname"
-              + " and port?");
+              + "): is the application up, and does this address match its"
+                    + " pekko.remote.artery.canonical.hostname and port?");
     }
   }
 
@@ -280,8 +280,8 @@ public final class ArteryConnection implements AutoCloseable {
                     first.completeExceptionally(
                         notFound(
                             process
-                                + " runs no pekko-raft: it has not called PekkoRaft.get(system), or"
-                                + " has a version that cannot be asked"));
+                                + " runs no pekko-raft: it has not called PekkoRaft.get(system),"
+                                      + " or its version is too old for this tool"));
                   }
                 });
     return first;
@@ -309,9 +309,9 @@ public final class ArteryConnection implements AutoCloseable {
   private String noAnswerMessage() {
     return "no member of pekko-raft answers at "
         + hostAndPort
-        + ". It has to be the port of its Artery, and it has to reach this machine. If it uses TLS,"
-        + " give its configuration: --config FILE. If it does not tell the name of its actor"
-        + " system, give that too: --member NAME@"
+        + ". Check that this is the member's Artery port, and that the member can connect back to"
+              + " this machine. If the member uses TLS, give its configuration: --config FILE."
+              + " You may also have to give the name of its actor system: --member NAME@"
         + hostAndPort;
   }
 

@@ -113,7 +113,7 @@ public final class Download extends InputStream {
       } else {
         Runnable event = Deadline.in(readTimeout).poll(events);
         if (event == null) {
-          abort("nothing came for " + StatusTexts.duration(readTimeout));
+          abort("no data arrived for " + StatusTexts.duration(readTimeout));
         } else {
           event.run();
         }

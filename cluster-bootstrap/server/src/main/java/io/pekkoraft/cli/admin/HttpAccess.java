@@ -87,7 +87,7 @@ public final class HttpAccess {
                 .build();
       } catch (IllegalArgumentException unfit) {
         throw OperatorException.configuration(
-            "%s, %s and %s name files in PEM; %s"
+            "%s, %s and %s must name PEM files; %s"
                 .formatted(CERTIFICATE, KEY, AUTHORITIES, unfit.getMessage()));
       }
     }
@@ -121,28 +121,31 @@ public final class HttpAccess {
       return "";
     }
     if (!uri.getScheme().equals(HTTPS)) {
-      return "%s has hung up; if it speaks HTTPS, say --node https://%s".formatted(node, node);
+      return "%s closed the connection; if it serves HTTPS, use --node https://%s".formatted(node, node);
     }
     if (has(causes, CertificateExpiredException.class)
         || has(causes, CertificateNotYetValidException.class)) {
-      return "the certificate of %s is not valid now (%s): renew it, or set the clock"
+      return "the certificate of %s is not valid now (%s): renew it, or correct this machine's clock"
           .formatted(node, cause);
     }
     if (has(causes, CertPathBuilderException.class)
         || has(causes, CertPathValidatorException.class)) {
-      return "the certificate of %s is not trusted: let %s name a file with that of its authority"
+      return ("the certificate of %s is not trusted: set %s to a PEM file with the certificate of the"
+              + " issuing CA")
           .formatted(node, AUTHORITIES);
     }
     if (has(causes, CertificateException.class)) {
-      return "the certificate of %s is refused (%s): ask the node by a name that it has, or give it another"
+      return ("the certificate of %s is refused (%s): use a host name that the certificate lists, or"
+              + " give the node a certificate for this host name")
           .formatted(node, cause);
     }
-    return "no HTTPS with %s (%s): if it speaks HTTP, say --node http://%s%s"
+    return ("the HTTPS connection to %s failed (%s): if the node serves plain HTTP, use --node"
+            + " http://%s%s")
         .formatted(
             node,
             cause,
             node,
-            file(CERTIFICATE) == null ? "" : "; else it may refuse " + file(CERTIFICATE));
+            file(CERTIFICATE) == null ? "" : "; otherwise it may have rejected the client certificate " + file(CERTIFICATE));
   }
 
   private static boolean has(List<Throwable> causes, Class<? extends Throwable> kind) {

@@ -194,7 +194,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
       return BackupFile.save(body.counting(received), file);
     } catch (SnapshotDamagedException damaged) {
       throw RequestFailedException.refused(
-          "Damaged", "the backup broke off: " + damaged.getMessage());
+          "Damaged", "the downloaded backup is incomplete or damaged: " + damaged.getMessage());
     }
   }
 }

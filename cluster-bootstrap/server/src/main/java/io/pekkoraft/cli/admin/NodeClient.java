@@ -62,7 +62,7 @@ public final class NodeClient {
     Matcher named = NAMED.matcher(node);
     if (!named.matches()) {
       throw new IllegalArgumentException(
-          "a node is named as HOST:PORT or https://HOST:PORT, not as " + node);
+          "a node's address must be HOST:PORT or https://HOST:PORT, not " + node);
     }
     this.scheme = named.group(1) == null ? "http" : named.group(1).toLowerCase(Locale.ROOT);
     this.address = named.group(2);

@@ -213,8 +213,8 @@ public final class ProcessGroups {
       return Optional.of(new StorageNodes(system, placement.get(), process));
     } catch (NoClassDefFoundError missing) {
       throw new IllegalArgumentException(
-          "the journal's partitions are placed, so this command needs pekko-raft-journal-plugin on"
-              + " its class path",
+          "the journal places its partitions automatically, so this command needs"
+              + " pekko-raft-journal-plugin on its class path",
           missing);
     }
   }

@@ -51,8 +51,8 @@ public final class StorageNodes {
     } while (deadline.pause());
     throw unfinished(
         next
-            + " is no storage node yet. Check that it has pekko-raft.journal.replicas, and not"
-            + " pekko-raft.node.learner");
+            + " is not a storage node yet. Check that it sets pekko-raft.journal.replicas, and"
+                  + " does not set pekko-raft.node.learner");
   }
 
   /** Retires a node, if it is a storage node, and waits until all its replicas have moved away. */
@@ -74,10 +74,10 @@ public final class StorageNodes {
       if (!deadline.pause()) {
         throw unfinished(
             left
-                + ". It is retired, so these go on moving while they have a majority (see raft"
-                + " health); raft add "
+                + ". The node is retired, so these partitions keep moving to other nodes as long"
+                      + " as they have a majority (see raft health); raft add "
                 + id
-                + " undoes that");
+                + " cancels the retirement");
       }
       table = update(UnaryOperator.identity(), deadline);
     }

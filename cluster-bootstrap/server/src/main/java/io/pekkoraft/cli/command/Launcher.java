@@ -173,7 +173,7 @@ public final class Launcher {
     Matcher parts = Pattern.compile("([0-9]{1,9})(ms|s|m|h|)").matcher(text);
     if (!parts.matches()) {
       throw new TypeConversionException(
-          "a duration is a number of seconds, or like 500ms, 30s, 5m or 2h, not " + text);
+          "expected a number of seconds or a duration such as 500ms, 30s, 5m or 2h, but got " + text);
     }
     long number = Long.parseLong(parts.group(1));
     Duration duration =
@@ -184,7 +184,7 @@ public final class Launcher {
           default -> Duration.ofSeconds(number);
         };
     if (duration.toDays() > 36_500) {
-      throw new TypeConversionException("a duration is at most 36500 days");
+      throw new TypeConversionException("a duration must be at most 36500 days");
     }
     return duration;
   }

@@ -13,7 +13,7 @@ public abstract class Subcommand {
   @Option(
       names = "--json",
       order = 98,
-      description = "Print the result as JSON, one object a line.")
+      description = "Print the result as JSON, one object per line.")
   boolean json;
 
   @Option(

@@ -94,7 +94,7 @@ final class DemoCluster {
     ResourcesInUse occupied = ResourcesInUse.any(options, nodes);
     if (!occupied.what().isEmpty()) {
       throw new IOException(
-          "nothing was started or deleted, as somebody uses "
+          "nothing was started or deleted, because other processes use "
               + String.join(", ", occupied.what())
               + ".\n  To stop "
               + (occupied.nodes().isEmpty() ? "them" : "the nodes that run there")
@@ -281,9 +281,10 @@ final class DemoCluster {
     suggest(
         commands.joinNode(ClusterFile.unused(clients.keySet())),
         "let another node join, and make it a member");
-    suggest(commands.raft("members"), "who they are; --help: add, remove, replace, transfer");
+    suggest(commands.raft("members"), "list the members; see --help for add, remove, replace, transfer");
     console.say(
-        "Ctrl-C stops these nodes, not those that bin/run-node has started again; the data stays.");
+        "Ctrl-C stops these nodes and keeps their data. Nodes started with bin/run-node keep"
+            + " running.");
     console.say("");
     report(statuses);
   }
@@ -306,7 +307,7 @@ final class DemoCluster {
       ResourcesInUse occupied = ResourcesInUse.data(options.data);
       return occupied.what().isEmpty()
           ? ""
-          : " Nodes that bin/run-node has started still run, with their data in "
+          : " Nodes started with bin/run-node are still running, with their data in "
               + String.join(", ", occupied.what())
               + ". To stop them: "
               + occupied.remedy();

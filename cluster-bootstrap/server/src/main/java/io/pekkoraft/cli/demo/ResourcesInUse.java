@@ -68,7 +68,7 @@ record ResourcesInUse(List<String> what, List<NodeStatus> nodes) {
             .filter(node -> node.pid() > 0)
             .map(node -> " " + node.pid())
             .collect(Collectors.joining());
-    return "Ctrl-C where they run" + (pids.isEmpty() ? "" : ", or: kill" + pids);
+    return "press Ctrl-C in their terminals" + (pids.isEmpty() ? "" : ", or: kill" + pids);
   }
 
   private static Collection<NodeClient> listed(Path data) {

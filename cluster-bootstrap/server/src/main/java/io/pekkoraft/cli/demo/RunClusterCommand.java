@@ -29,13 +29,14 @@ public final class RunClusterCommand extends Subcommand {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "The first node's port for the others, which take the next ports. Default: 2551.")
+          "The first node's remoting port. The other nodes use the following ports. Default:"
+              + " 2551.")
   int port = 2551;
 
   @Option(
       names = "--http-port",
       paramLabel = "PORT",
-      description = "The same for HTTP. Default: 8081.")
+      description = "The first node's HTTP port. The other nodes use the following ports. Default: 8081.")
   int httpPort = 8081;
 
   @Override
@@ -49,7 +50,7 @@ public final class RunClusterCommand extends Subcommand {
   private static void requireAtMost(int most, String option, int value) {
     if (value < 1 || value > most) {
       throw new IllegalArgumentException(
-          option + " must be a number from 1 to " + most + ", is " + value);
+          option + " must be a number from 1 to " + most + ", but is " + value);
     }
   }
 }

@@ -39,7 +39,7 @@ final class BackupCheck {
     lines.forEach(console::say);
     if (!passedOver.isEmpty()) {
       return console.fail(
-          "a restore would take the backups above, and pass over others",
+          "a restore would use the backups listed above, and skip others",
           RequestFailedException.refused("PassedOver", String.join("; ", passedOver)));
     }
     console.result(

@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Save a backup while the groups run, or verify one.",
-      "Into a directory it writes one set of all groups, and fetches only what earlier sets there"
-          + " lack. A backup holds all confirmed writes, so it needs a majority."
+      "Given a directory, it writes a set with one backup of each group, and fetches only the"
+          + " data that earlier sets in the directory lack. A backup holds all confirmed writes,"
+          + " so it needs a majority."
     },
     footer = {
       "  raft backup /var/backups/shop --member shop-1:2551 --keep 7",
@@ -49,7 +50,7 @@ public final class BackupCommand extends GroupCommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A directory for sets of backups. For the server also a file, which must not exist.")
+          "A directory for sets of backups. For the server, this may also be a new file.")
   Path file = Path.of("");
 
   @Option(
@@ -62,13 +63,13 @@ public final class BackupCommand extends GroupCommand {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Afterwards keep only the newest N of the sets that this command wrote there. Default:"
+          "Keep only the newest N sets that raft backup has written to the directory. Default:"
               + " all.")
   int keep = Integer.MAX_VALUE;
 
   @Option(
       names = "--verify",
-      description = "Write nothing, but read all that a restore from there would take.")
+      description = "Check the existing backups that a restore from FILE would use. Write nothing.")
   boolean verify;
 
   @Override
@@ -76,7 +77,7 @@ public final class BackupCommand extends GroupCommand {
     if (verify) {
       if (stale || keep != Integer.MAX_VALUE || !groupName.isEmpty()) {
         throw new IllegalArgumentException(
-            "--verify goes with none of --stale, --keep and --group");
+            "--verify cannot be combined with --stale, --keep or --group");
       }
       return BackupCheck.run(console, file);
     }
@@ -91,7 +92,7 @@ public final class BackupCommand extends GroupCommand {
 
   private int fetchSet(Console console) {
     if (!groupName.isEmpty()) {
-      throw new IllegalArgumentException("a set has all groups of the application: omit --group");
+      throw new IllegalArgumentException("a backup set always covers all groups of the application: omit --group");
     }
     if (!Files.isDirectory(file)) {
       throw new IllegalArgumentException(

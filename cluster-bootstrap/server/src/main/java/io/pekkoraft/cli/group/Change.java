@@ -235,9 +235,9 @@ final class Change {
       if (failed.is(Cause.UNKNOWN_MEMBER)) {
         return failed.withDetail(
             newcomer
-                + " has not asked to join: start it with --join, an application with"
-                + " pekko-raft.node.join = true; if it was a member before, on an empty data"
-                + " directory");
+                + " has not asked to join: start it with --join, or set pekko-raft.node.join ="
+                      + " true in an application. If it was a member before, give it an empty"
+                      + " data directory");
       }
       return failed.at(node);
     }

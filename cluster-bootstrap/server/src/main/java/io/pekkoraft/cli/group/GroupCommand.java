@@ -63,7 +63,7 @@ abstract class GroupCommand extends Subcommand {
   protected int run(Console console) throws IOException {
     if (member.isEmpty()) {
       if (!groupName.isEmpty() || config != null) {
-        throw new IllegalArgumentException("--group and --config go with --member HOST:PORT");
+        throw new IllegalArgumentException("--group and --config require --member HOST:PORT");
       }
       return run(console, nodes.group(console, defaultTimeout()));
     }

@@ -47,7 +47,7 @@ public final class GroupsCommand extends Subcommand {
       description = "How long to wait for each answer. Default and maximum: 10.")
   Duration timeout = Duration.ofSeconds(10);
 
-  @Option(names = "--all", description = "List every group. So does --json.")
+  @Option(names = "--all", description = "List every group. Implied by --json.")
   boolean all;
 
   @Override

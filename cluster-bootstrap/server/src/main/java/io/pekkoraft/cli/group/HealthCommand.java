@@ -19,9 +19,10 @@ import picocli.CommandLine.Command;
     name = "health",
     description = {
       "Say whether the group can take writes.",
-      "The exit code is 0 if a write can succeed, even while a member is missing, and 1 if none"
-          + " can.",
-      "With --member, it judges all groups of that process, and the worst one decides."
+      "The exit code is 0 if a write can succeed, even while a member is missing, and 1"
+          + " otherwise.",
+      "With --member, it checks all groups of that process, and the least healthy group"
+          + " determines the exit code."
     },
     footer = {
       "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",

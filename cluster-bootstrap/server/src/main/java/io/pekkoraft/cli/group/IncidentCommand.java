@@ -55,7 +55,8 @@ public final class IncidentCommand extends GroupCommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "Draw these records instead, which an application has saved from RaftGroup.record().")
+          "Draw these files instead of fetching records. An application gets their content from"
+              + " RaftGroup.record().")
   List<Path> files = new ArrayList<>();
 
   @Override

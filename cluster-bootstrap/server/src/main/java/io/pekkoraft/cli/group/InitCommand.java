@@ -28,9 +28,9 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Form new groups on nodes that are set to join (pekko-raft.node.join).",
-      "It names the groups that the listed nodes wait for, and asks before it forms them. Run it by"
-          + " hand at the first start, and never from a script that runs again: after a loss of"
-          + " disks it would form empty groups."
+      "It lists the groups that the nodes are waiting to join, and asks for confirmation before"
+          + " it forms them. Run it by hand at the first start, and never from a script that"
+          + " runs again: after a loss of disks it would form empty groups."
     },
     footer = {"  raft init --member 10.0.0.1:2551"})
 public final class InitCommand extends Subcommand {
@@ -43,8 +43,8 @@ public final class InitCommand extends Subcommand {
       required = true,
       paramLabel = "HOST:PORT",
       description =
-          "The host and port of any node, as in pekko-raft.node.members. The nodes in its list"
-              + " become the founders.")
+          "The host and port of any node, as in pekko-raft.node.members. The nodes in that node's"
+              + " member list become the initial members.")
   String member = "";
 
   @Option(
@@ -61,7 +61,7 @@ public final class InitCommand extends Subcommand {
       description = "How long to wait for the nodes, and then for the groups. Default: 60.")
   Duration wait = Duration.ofSeconds(60);
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   boolean yes;
 
   @Override
@@ -77,8 +77,8 @@ public final class InitCommand extends Subcommand {
       plan.backups()
           .forEach(backup -> console.say("warning: there is a backup of earlier data: " + backup));
       console.say(
-          "If they have existed before, do not go on: mount the nodes' volumes, or restore a"
-              + " backup.");
+          "If these groups have existed before, do not continue: mount the nodes' volumes, or"
+              + " restore a backup.");
       if (!yes && !console.isConfirmed()) {
         return console.fail(
             RequestFailedException.refused("NotConfirmed", "the answer was not yes"),

@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
  */
 public final class MemberChanges {
   private static final String LEARNER =
-      "Let the member receive the log without voting, until it is added again without this option."
-          + " It need not have joined yet. This is refused if the journal is placed.";
+      "Let the member receive the log without voting, until it is added again without this"
+          + " option. It need not have joined yet. This is refused if the journal places its"
+          + " partitions automatically.";
 
   private MemberChanges() {}
 
@@ -55,8 +56,8 @@ public final class MemberChanges {
     }
     if (!application.idle().isEmpty()) {
       console.note(
-          ("no process that answers runs [%s], so %s stays there if it is a member. Start these"
-                  + " groups and repeat the command before you delete its data")
+          ("no process that answers runs [%s], so %s stays in these groups if it is a member."
+              + " Start these groups and repeat the command before you delete the node's data")
               .formatted(GroupNames.brief(application.idle()), id));
     }
     return forOutput(application.toLeave(id), application.asked());
@@ -67,11 +68,11 @@ public final class MemberChanges {
     if (application.hasPlacement()) {
       throw RequestFailedException.refused(
           Cause.IMPOSSIBLE.word(),
-          "the journal's partitions are placed, and --learner cannot keep "
+          "the journal's partitions are placed automatically, so --learner cannot keep "
               + id
-              + " from voting in them. Let it join with pekko-raft.node.learner = true and an empty"
-              + " data directory, after raft remove if it is a member. To change only one of the"
-              + " other groups, give --group NAME");
+              + " from voting in them. If the node is a member, run raft remove first. Then let"
+                    + " it join with pekko-raft.node.learner = true and an empty data directory."
+                    + " To change only one of the other groups, give --group NAME");
     }
   }
 
@@ -87,8 +88,10 @@ public final class MemberChanges {
       name = "add",
       description = {
         "Make a node a voter, or a learner.",
-        "Start the node so that it joins. This command waits until it has caught up and votes.",
-        "With --member, this covers all groups of that process, and undoes a retirement."
+        "First start the node with pekko-raft.node.join = true. This command waits until the node"
+            + " has caught up and votes.",
+        "With --member, this covers all groups of that process, and lets a retired node store"
+            + " journal partitions again."
       },
       footer = {"  raft add d", "  raft add d --learner"})
   public static final class Add extends ChangeCommand {
@@ -161,8 +164,8 @@ public final class MemberChanges {
       name = "remove",
       description = {
         "Remove a member from the group.",
-        "With --member, it is removed from the groups of all processes. Its placed partitions first"
-            + " move to other nodes."
+        "With --member, the member is removed from the groups of all processes. If the journal"
+            + " places its partitions automatically, they first move to other nodes."
       },
       footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
   public static final class Remove extends ChangeCommand {
@@ -192,8 +195,8 @@ public final class MemberChanges {
       name = "replace",
       description = {
         "Wait until a new member votes, then remove an old one.",
-        "With --member, this covers the groups of all processes that have the old member, and moves"
-            + " its placed partitions."
+        "With --member, this covers every group that contains the old member, in any process."
+            + " Automatically placed journal partitions move to other nodes."
       },
       footer = "  raft replace a e")
   public static final class Replace extends ChangeCommand {
@@ -224,7 +227,7 @@ public final class MemberChanges {
     private int replace(
         Console console, Map<String, Group> groups, Optional<StorageNodes> storage) {
       if (old.equals(next)) {
-        throw new IllegalArgumentException("replace takes two members, not one twice");
+        throw new IllegalArgumentException("replace needs two different members");
       }
       Map<String, Group> concerned = groupsOf(old, groups);
       Deadline deadline = Deadline.in(wait);
@@ -246,7 +249,8 @@ public final class MemberChanges {
       name = "transfer",
       description = {
         "Hand the leadership to another member.",
-        "With --member, this covers all groups of that process that have the new leader."
+        "With --member, this covers each of that process's groups in which the new leader is a"
+            + " member."
       },
       footer = {"  raft transfer", "  raft transfer b"})
   public static final class Transfer extends ChangeCommand {
@@ -254,8 +258,8 @@ public final class MemberChanges {
         arity = "0..1",
         paramLabel = "ID",
         description =
-            "The new leader. It is no error if it leads already. Default: the member that is best"
-                + " prepared.")
+            "The new leader. It is not an error if that member already leads. Default: the member"
+                + " that is best prepared.")
     String id = "";
 
     @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 /** {@code raft members}. */
 @Command(
     name = "members",
-    description = "List the members: who leads, votes or learns, and how far each is.",
+    description = "List the members with their roles and replication progress.",
     footer = {"  raft members", "  raft members --member 10.0.0.1:2551 --group orders"})
 public final class MembersCommand extends GroupCommand {
 

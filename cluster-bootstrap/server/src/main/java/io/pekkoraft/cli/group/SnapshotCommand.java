@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
     name = "snapshot",
     description = {
       "Write a snapshot now, which shortens the log.",
-      "It asks each node of the local cluster, or each node that --node names."
+      "It asks each node of the local cluster, or each node given with --node."
     },
     footer = {"  raft snapshot", "  raft snapshot --node 10.0.0.1:8080,10.0.0.2:8080"})
 public final class SnapshotCommand extends GroupCommand {

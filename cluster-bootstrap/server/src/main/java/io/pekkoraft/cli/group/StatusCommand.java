@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Show the role, the term and the leader of nodes; --json adds their versions.",
-      "It shows the one node that --node names, or the nodes of the local cluster.",
+      "It shows the node given with --node, or the nodes of the local cluster.",
       "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
     },
     footer = {"  raft status --all --node 10.0.0.1:8080", "  raft status --check --json"})
@@ -39,7 +39,8 @@ public final class StatusCommand extends GroupCommand {
 
   @Option(
       names = "--all",
-      description = "Show all members, sorted by id. So do --check, --json and several addresses.")
+      description = "Show all members, sorted by id. Implied by --check, by --json, and by several --node"
+              + " addresses.")
   boolean all;
 
   /**

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "why",
     description = {
       "Explain what members and clients wait for, and what has changed.",
-      "It asks the leader, or all members if there is none. If a single --node is given, it asks"
-          + " that node.",
+      "It asks the leader, or all members if there is no leader. If a single --node is given, it"
+          + " asks that node.",
       "It gives up if no node answers within 1.5 seconds, or within a longer --timeout."
     },
     footer = {"  raft why", "  raft why b"})

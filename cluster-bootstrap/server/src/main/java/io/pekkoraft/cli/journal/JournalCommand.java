@@ -49,7 +49,7 @@ public final class JournalCommand extends Subcommand {
   }
 
   static final class Confirmation {
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     boolean yes;
   }
 
@@ -57,7 +57,7 @@ public final class JournalCommand extends Subcommand {
     @Option(
         names = "--limit",
         paramLabel = "N",
-        description = "The most to show, up to 1000. Default: ${DEFAULT-VALUE}.")
+        description = "The maximum number of items to show, up to 1000. Default: ${DEFAULT-VALUE}.")
     int limit;
 
     PageSize(int usual) {
@@ -71,18 +71,19 @@ public final class JournalCommand extends Subcommand {
   }
 
   abstract static class OfProjection extends JournalSubcommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name in its ProjectionId.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name part of the ProjectionId.")
     String name = "";
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key in its ProjectionId.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key part of the ProjectionId.")
     String key = "";
   }
 
   @Command(
       name = "status",
       description = {
-        "Show the partitions, the free room and the last backup.",
-        "The exit code is 1 if a partition has no leader, a member is silent or a disk is low."
+        "Show the partitions, the free disk space and the last backup.",
+        "The exit code is 1 if a partition has no leader, a member does not answer, or a disk is"
+            + " nearly full."
       })
   static final class Status extends JournalSubcommand {
     @Override
@@ -113,7 +114,7 @@ public final class JournalCommand extends Subcommand {
     @Option(
         names = "--prefix",
         paramLabel = "TEXT",
-        description = "What they begin with, such as 'Cart|'.")
+        description = "List only ids with this prefix, such as 'Cart|'.")
     String prefix = "";
 
     @Option(names = "--after", paramLabel = "ID", description = "The last id of the previous page.")
@@ -191,7 +192,7 @@ public final class JournalCommand extends Subcommand {
       name = "projections",
       description = {
         "Show the offset, the lag and the failing event of each RaftProjection.",
-        "The exit code is 1 if one is stuck and not paused."
+        "The exit code is 1 if a projection is stuck and not paused."
       })
   static final class Projections extends JournalSubcommand {
     @Override

@@ -51,7 +51,7 @@ abstract class JournalSubcommand extends Subcommand {
   protected final int run(Console console) throws IOException {
     if (getClass().getResource("/io/pekkoraft/journal/admin/JournalAdmin.class") == null) {
       throw new IllegalArgumentException(
-          "it needs io.pekkoraft:pekko-raft-journal-plugin on the class path");
+          "this command needs io.pekkoraft:pekko-raft-journal-plugin on the class path");
     }
     Duration timeout = wait == null ? defaultWait() : wait;
     try (ArteryConnection connection = ArteryConnection.open(member, config, timeout)) {

@@ -34,12 +34,12 @@ final class KeyFile {
     }
     if (pairs.size() < lines.size()) {
       console.say(
-          "%d lines are skipped: empty, longer than %d bytes, or there twice"
+          "%d lines are skipped: empty, longer than %d bytes, or duplicates"
               .formatted(lines.size() - pairs.size(), MAX_KEY_BYTES));
     }
     long padded = pairs.keySet().stream().filter(key -> !key.equals(key.strip())).count();
     if (padded > 0) {
-      console.say(padded + " keys begin or end with a blank, which is part of them");
+      console.say(padded + " keys begin or end with a blank, which is kept as part of the key");
     }
     return pairs;
   }
@@ -54,7 +54,7 @@ final class KeyFile {
     } catch (NoSuchFileException missing) {
       throw new IOException("there is no file " + file, missing);
     } catch (CharacterCodingException malformed) {
-      throw new IOException(file + " is not a text in UTF-8", malformed);
+      throw new IOException(file + " is not valid UTF-8", malformed);
     }
   }
 }

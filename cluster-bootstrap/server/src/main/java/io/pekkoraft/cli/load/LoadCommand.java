@@ -44,7 +44,7 @@ public final class LoadCommand extends Subcommand {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "The keys, one a line. Default: the names of all classes of the running JDK.")
+      description = "The keys, one per line. Default: the names of all classes of the running JDK.")
   @Nullable Path file;
 
   @Option(
@@ -231,7 +231,7 @@ public final class LoadCommand extends Subcommand {
           ? ""
           : String.format(
               Locale.ROOT,
-              "%,d of %,d; missing or different, for one: %s",
+              "%,d of %,d; missing or different, for example: %s",
               result.found(),
               pairs.size(),
               result.missing());

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check, print or repair the log and the snapshots of a stopped node.",
       "Exit codes: 0 all is well, 1 a torn last write (never acknowledged; the next start cuts it"
-          + " off), 2 wrong use, 3 damage, 4 in use, 5 written by a later version, 6 cannot be read"
-          + " or written."
+          + " off), 2 usage error, 3 damage, 4 in use, 5 written by a later version, 6 cannot be"
+          + " read or written."
     },
     footer = {"  raft log verify data/a", "  raft log repair --torn-tail data/a"})
 public final class LogCommand extends Subcommand {
@@ -38,7 +38,7 @@ public final class LogCommand extends Subcommand {
       index = "0",
       paramLabel = "ACTION",
       description = {
-        "verify: check everything as a start would.",
+        "verify: run the checks that a node runs at startup.",
         "dump: print each batch and record as JSON.",
         "stats: print sizes and numbers as JSON.",
         "repair: cut off a torn last write. Only this action writes."
@@ -51,13 +51,13 @@ public final class LogCommand extends Subcommand {
       description = "A data directory, one of its subdirectories, or a copy.")
   Path directory = Path.of("");
 
-  @Option(names = "--torn-tail", description = "Required by repair, which can repair nothing else.")
+  @Option(names = "--torn-tail", description = "Required with repair. A torn last write is the only damage that can be repaired.")
   boolean tornTail;
 
   @Override
   protected int run(Console console) {
     if (tornTail != (action == Action.REPAIR)) {
-      throw new IllegalArgumentException("repair and --torn-tail go together");
+      throw new IllegalArgumentException("repair and --torn-tail must be given together");
     }
     List<String> words =
         new ArrayList<>(List.of(action.name().toLowerCase(Locale.ROOT), directory.toString()));

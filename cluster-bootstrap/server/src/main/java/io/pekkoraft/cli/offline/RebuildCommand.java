@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
 /** A command that prepares a data directory from which groups start again. */
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
-      "Clients may still rely on locks and leases that the new group does not know. Start it no"
-          + " sooner than their longest time to live after the old group has stopped.";
+      "Clients may still rely on locks and leases that the new group does not know. After the old"
+          + " group has stopped, wait for the longest time to live of any lock or lease before"
+          + " you start the new group.";
 
   static final String OTHERS_REJOIN =
       "The other nodes keep their data directories. They set their copies of these groups aside,"

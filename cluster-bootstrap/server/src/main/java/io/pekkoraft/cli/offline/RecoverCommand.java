@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description = {
-      "Start groups again that have lost their majority for good.",
+      "Recover groups that have permanently lost their majority.",
       "It says what is left and what may be lost, and asks before it changes anything. The present"
           + " data directory is kept under another name. Read docs/operations/lost-majority.md"
           + " first."
@@ -33,8 +33,8 @@ public final class RecoverCommand extends RebuildCommand {
       arity = "1..*",
       paramLabel = "DIR",
       description =
-          "The data directory of the stopped node that is to go on, then those of other survivors,"
-              + " or copies of them.")
+          "The data directory of the stopped node that will restart the groups, followed by the"
+              + " data directories of other surviving nodes (copies work too).")
   List<Path> directories = new ArrayList<>();
 
   @Option(
@@ -45,10 +45,10 @@ public final class RecoverCommand extends RebuildCommand {
 
   @Option(
       names = "--empty",
-      description = "With --group: give up the group's whole history, and begin it again empty.")
+      description = "With --group: discard all data of the group, and restart the group empty.")
   boolean empty;
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   boolean yes;
 
   @Override
@@ -73,8 +73,8 @@ public final class RecoverCommand extends RebuildCommand {
               : "  its new data directory is " + target + "; nothing else changes");
       console.say(
           groups.isEmpty()
-              ? "  no other process can take part any more with the data directory that it has:"
-                  + " stop all that still run"
+              ? "  the other nodes cannot rejoin with their current data directories: stop any"
+                    + " that are still running"
               : "  all other groups keep their data and their members");
       if (!yes && !console.isConfirmed()) {
         return console.fail(

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = {
       "Write a data directory from backups.",
-      "The node that starts with it leads alone, and the others join it. See"
-          + " docs/operations/backup.md."
+      "A node that starts with this directory is the only member and the leader. The other nodes"
+          + " then join. See docs/operations/backup.md."
     },
     footer = {
       "  raft restore kv.backup --into /var/lib/raft --id a",
@@ -32,8 +32,8 @@ public final class RestoreCommand extends RebuildCommand {
       arity = "1..*",
       paramLabel = "FILE",
       description =
-          "A directory, of which the newest complete set is taken; or a set; or one file for each"
-              + " group.")
+          "A directory of backup sets (the newest complete set is used), a single set, or one"
+              + " backup file for each group.")
   List<Path> backups = new ArrayList<>();
 
   @Option(
@@ -47,18 +47,18 @@ public final class RestoreCommand extends RebuildCommand {
       names = "--id",
       required = true,
       paramLabel = "ID",
-      description = "The id of the node that will use it.")
+      description = "The id of the node that will use the data directory.")
   String id = "";
 
   @Option(
       names = "--replace",
-      description = "Go on if DIR is not empty. It is kept under another name.")
+      description = "Continue if DIR is not empty. The old directory is kept under another name.")
   boolean replace;
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "Give the groups to another cluster, which is independent of the present one.")
+      description = "Restore the groups into a separate cluster with this name.")
   String cluster = "";
 
   @Override

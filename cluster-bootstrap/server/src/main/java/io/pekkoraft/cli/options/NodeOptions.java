@@ -24,8 +24,8 @@ public final class NodeOptions {
       order = 50,
       paramLabel = "HOST:PORT",
       description =
-          "Where nodes serve HTTP, separated by commas; put https:// before each for HTTPS."
-              + " One node is enough: it names the others. Default: "
+          "The nodes' HTTP addresses, separated by commas; put https:// before each for HTTPS."
+              + " One node is enough, because the others are discovered through it. Default: "
               + VARIABLE
               + ".")
   String nodes = "";
@@ -35,8 +35,8 @@ public final class NodeOptions {
       order = 51,
       paramLabel = "DIR",
       description =
-          "Ask the cluster that run-cluster has started in DIR. Without --node and the variable,"
-              + " DIR is \"data\".")
+          "Ask the cluster that run-cluster has started in DIR. Default: \"data\", unless --node"
+              + " or PEKKO_RAFT_TOOL_NODES is set.")
   @Nullable Path data;
 
   @Option(

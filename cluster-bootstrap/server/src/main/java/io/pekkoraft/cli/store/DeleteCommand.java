@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Delete a key, or all keys with a prefix.",
-      "It is no error if there is no such key."
+      "It is not an error if there is no such key."
     },
     footer = {
       "  raft delete greeting",
@@ -53,7 +53,7 @@ public final class DeleteCommand extends KeyCommand {
       return DONE;
     }
     if (revision != null) {
-      throw new IllegalArgumentException("--if goes with a single key");
+      throw new IllegalArgumentException("--if can be used only with a single key");
     }
     if (prefix != null && prefix.isEmpty()) {
       throw new IllegalArgumentException("the prefix is empty; --all deletes all keys");

@@ -23,7 +23,7 @@ public final class GetCommand extends KeyCommand {
   @Option(
       names = "--stale",
       description =
-          "Read what one node has applied. That needs no majority, and may miss confirmed writes.")
+          "Read one node's local state. This needs no majority, and may miss confirmed writes.")
   boolean stale;
 
   @Override

@@ -46,7 +46,7 @@ abstract class KeyCommand extends Subcommand {
   Keys keys(Console console, Duration defaultWait) throws IOException {
     if (map != null && (map.isEmpty() || map.contains("/"))) {
       throw new IllegalArgumentException(
-          "the name of a map has at least one character, and no slash");
+          "the name of a map must have at least one character, and no slash");
     }
     return new Keys(
         new Store(nodes.group(console)), map == null ? "" : map, wait == null ? defaultWait : wait);
@@ -54,7 +54,7 @@ abstract class KeyCommand extends Subcommand {
 
   static String key(String key) {
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("a key has at least one character");
+      throw new IllegalArgumentException("a key must have at least one character");
     }
     return key;
   }

@@ -54,7 +54,7 @@ public final class LockCommand extends Subcommand {
       names = "--ttl",
       paramLabel = "TIME",
       description =
-          "How long the lock outlives this process if that is killed or cut off. Default: 15s.")
+          "How long the lock stays held after this process is killed or cut off. Default: 15s.")
   Duration timeToLive = Duration.ofSeconds(15);
 
   @Option(
@@ -82,11 +82,11 @@ public final class LockCommand extends Subcommand {
   protected int run(Console console) throws IOException, InterruptedException {
     if (name.isEmpty() || permits < 1 || timeToLive.toSeconds() < 1) {
       throw new IllegalArgumentException(
-          "a lock has a name, at least one permit, and a --ttl of at least 1s");
+          "a lock needs a name, at least one permit, and a --ttl of at least 1s");
     }
     if (!isCommandIntact()) {
       throw new IllegalArgumentException(
-          "put the options of raft, and then --, before the command");
+          "put -- before the command: raft lock [OPTIONS] NAME -- COMMAND");
     }
     Lock lock = new Lock(new Store(nodes.group(console)), name, timeToLive, permits);
     try (GuardedProcess process = new GuardedProcess()) {

@@ -43,7 +43,7 @@ public final class PutCommand extends KeyCommand {
   @Option(
       names = "--if",
       paramLabel = "REVISION",
-      description = "Write only if the key has this revision, or with 0 if it is absent.")
+      description = "Write only if the key has this revision. 0 means that the key must not exist.")
   @Nullable Long revision;
 
   @Option(names = "--ttl", paramLabel = "TIME", description = "Delete the key after this time.")

@@ -132,7 +132,7 @@ final class Store {
         survey.nodes().stream().allMatch(Node::answers)
             ? "OlderVersion"
             : RequestFailedException.NO_ANSWER,
-        "all nodes that answer run a version that is too old for this command: upgrade one");
+        "all reachable nodes are too old for this command: upgrade at least one node");
   }
 
   private static boolean hasData(Node node) {

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the changes of a map as they happen.",
       "If a node fails, the watch goes on at another one, and no change is lost or repeated. It"
-          + " ends with the exit code 1 if the group has forgotten the changes that it needs."
+          + " ends with the exit code 1 if the group no longer retains the changes that the"
+          + " watch needs."
     },
     footer = {"  raft watch --map services mail-", "  raft watch --map services --existing --json"})
 public final class WatchCommand extends KeyCommand {
@@ -39,7 +40,7 @@ public final class WatchCommand extends KeyCommand {
   @Option(
       names = "--cursor",
       paramLabel = "CURSOR",
-      description = "Go on after the line of an earlier watch --json that had this cursor.")
+      description = "Resume after this cursor, taken from the output of an earlier watch --json.")
   String cursor = "";
 
   @Option(names = "--count", paramLabel = "N", description = "End after N changes.")
@@ -49,7 +50,7 @@ public final class WatchCommand extends KeyCommand {
   protected int run(Console console) throws IOException {
     if (map == null) {
       throw new IllegalArgumentException(
-          "only maps can be watched: add --map NAME, also to put and delete");
+          "only maps can be watched: add --map NAME here, and to the commands that write the keys");
     }
     if (existing && !cursor.isEmpty()) {
       throw new IllegalArgumentException("give either --existing or --cursor");
@@ -75,7 +76,7 @@ public final class WatchCommand extends KeyCommand {
         cursor = cursor.isEmpty() ? lines.header("Raft-Cursor") : cursor;
         String interruption = follow(console, lines);
         if (remaining > 0) {
-          console.say("the watch goes on from " + cursor + ", as its node " + interruption);
+          console.say("resuming the watch from " + cursor + ", because the node " + interruption);
           keys.store().forgetCurrentNode();
           Deadline.in(READ_TIMEOUT).pause();
         }
@@ -104,7 +105,7 @@ public final class WatchCommand extends KeyCommand {
           remaining--;
         }
       }
-      return "has ended it";
+      return "closed the stream";
     } catch (RequestFailedException failed) {
       if (!failed.isTemporary()) {
         throw failed;

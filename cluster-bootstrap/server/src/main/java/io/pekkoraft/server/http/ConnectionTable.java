@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionTable {
   private static final String NO_LONG_REQUESTS =
-      "watches and waits for locks have used up their share of the connections. Ask another node,"
-          + " or raise pekko.http.server.max-connections and the heap (-Xmx)";
+      "watches and waiting lock requests have used up their share of the connections. Ask another"
+          + " node, or raise pekko.http.server.max-connections and the heap (-Xmx)";
 
   private static final Predicate<String> NO_TIME = Pattern.compile("0* ?[a-z]*").asMatchPredicate();
 
@@ -151,7 +151,7 @@ final class ConnectionTable {
       return Answers.now(
           Problem.unreadable(
                   StatusCodes.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                  "all headers together have at most " + MAX_HEADER_BYTES + " bytes")
+                  "all headers together may have at most " + MAX_HEADER_BYTES + " bytes")
               .addHeader(Connection.create("close")));
     }
     CompletableFuture<HttpResponse> answer = api.handle(request, protection).toCompletableFuture();

@@ -24,8 +24,8 @@ public final class ParsingProblems extends ParsingErrorHandler {
     return Problem.unreadable(
         status,
         ofTarget
-            ? "in an address, a letter beyond ASCII and a percent sign are percent-encoded: %C3%BC"
-                + " for \u00FC"
+            ? "non-ASCII characters and percent signs in a URL must be percent-encoded, such as"
+                  + " %C3%BC for \u00FC"
             : error.summary());
   }
 }

@@ -47,8 +47,8 @@ final class Routes {
   private static final String KV = "/kv/";
   private static final String LOCAL = "/kv-local/";
   private static final String KEY_HINT =
-      "A question mark in a key is written %3F. Only keys at /map/MAP/KEY have conditions (?if=)"
-          + " and expiry (?ttl=)";
+      "A question mark in a key must be written %3F. Only keys at /map/MAP/KEY have conditions"
+          + " (?if=) and expiry (?ttl=)";
   private static final String SNAPSHOT_HINT =
       "A snapshot belongs to one node and is safe to repeat: send the request without the header";
   private static final int MAX_UNEXPECTED_BODY_BYTES = 1024;
@@ -124,7 +124,7 @@ final class Routes {
             bodies.readLarge(
                 call.request(),
                 Bodies.MAX_BYTES,
-                "a body has at most " + Bodies.MAX_BYTES + " bytes",
+                "a body may have at most " + Bodies.MAX_BYTES + " bytes",
                 body -> structure(call, body));
     return List.of(
         read("/map/*/*", plain).parameters("consistency"),
@@ -174,7 +174,7 @@ final class Routes {
             bodies.read(
                 call.request(),
                 MembersRoute.MAX_BODY_BYTES,
-                "a list of members has at most " + MembersRoute.MAX_BODY_BYTES + " bytes",
+                "a list of members may have at most " + MembersRoute.MAX_BODY_BYTES + " bytes",
                 body -> changeMembers(call, body));
     Handler skip =
         call ->
@@ -218,7 +218,7 @@ final class Routes {
     if (route.takes(BODY) || call.request().entity().isKnownEmpty()) {
       return route.handler().handle(call);
     }
-    String noBody = "this route takes no body; parameters go into the address, after a ?";
+    String noBody = "this route takes no body; put parameters in the URL's query string";
     return bodies.read(
         call.request(),
         MAX_UNEXPECTED_BODY_BYTES,
@@ -231,8 +231,8 @@ final class Routes {
 
   static HttpResponse notFound() {
     return Problem.notFound(
-        "there is /kv/KEY, /kv, /kv-local/KEY, /kv-local, /map/MAP/KEY, /watch/MAP,"
-            + " /counters/NAME, /locks/NAME, /members, /status, /why, /record, /ready, /alive,"
-            + " /health, /metrics");
+        "unknown path; the routes include /kv/KEY, /kv, /kv-local/KEY, /kv-local, /map/MAP/KEY,"
+            + " /watch/MAP, /counters/NAME, /locks/NAME, /members, /status, /why, /record,"
+            + " /ready, /alive, /health, /metrics");
   }
 }

@@ -57,7 +57,7 @@ public final class RequestJson {
     private static final long serialVersionUID = 1;
 
     private TooLongException(Throwable cause) {
-      super("a string has at most " + MAX_STRING_LENGTH + " characters", cause);
+      super("a string may have at most " + MAX_STRING_LENGTH + " characters", cause);
     }
   }
 
@@ -66,7 +66,7 @@ public final class RequestJson {
     private static final long serialVersionUID = 1;
 
     private TrailingValueException() {
-      super("no JSON object: more follows its end");
+      super("expected one JSON object, but more data follows it");
     }
   }
 
@@ -89,7 +89,7 @@ public final class RequestJson {
   public static Map<String, @Nullable Object> object(ByteString body, int maxValues) {
     Map<String, @Nullable Object> object = objectOrBlank(body, maxValues);
     if (object == null) {
-      throw new IllegalArgumentException("no JSON object: the body is empty");
+      throw new IllegalArgumentException("expected a JSON object, but the body is empty");
     }
     return object;
   }
@@ -101,11 +101,11 @@ public final class RequestJson {
     try (JsonParser in = parser(hasMark ? text.drop(BYTE_ORDER_MARK.size()) : text)) {
       return new RequestJson(in, maxValues).readRoot();
     } catch (CharacterCodingException wrong) {
-      throw new IllegalArgumentException("no text in UTF-8", wrong);
+      throw new IllegalArgumentException("invalid UTF-8", wrong);
     } catch (StreamConstraintsException wrong) {
       throw new IllegalArgumentException("a name or a number in the JSON is too long", wrong);
     } catch (JsonProcessingException wrong) {
-      throw new IllegalArgumentException("no JSON object: " + wrong.getOriginalMessage(), wrong);
+      throw new IllegalArgumentException("expected a JSON object: " + wrong.getOriginalMessage(), wrong);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -126,8 +126,8 @@ public final class RequestJson {
     if (first != JsonToken.START_OBJECT) {
       throw new IllegalArgumentException(
           first == JsonToken.START_ARRAY
-              ? "no JSON object, but an array"
-              : "no JSON object: it has to begin with {");
+              ? "expected a JSON object, but found an array"
+              : "expected a JSON object, which begins with {");
     }
     Map<String, @Nullable Object> object = readObject(1);
     if (in.nextToken() != null) {

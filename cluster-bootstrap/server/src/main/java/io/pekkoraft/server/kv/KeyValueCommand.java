@@ -142,7 +142,7 @@ public sealed interface KeyValueCommand {
       byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
       if (utf8.length < 1 || utf8.length > MAX_KEY_BYTES) {
         throw new IllegalArgumentException(
-            "a key has 1 to " + MAX_KEY_BYTES + " bytes of UTF-8, not " + utf8.length);
+            "a key must have 1 to " + MAX_KEY_BYTES + " bytes of UTF-8, not " + utf8.length);
       }
       bytes.write(utf8.length >> Byte.SIZE);
       bytes.write(utf8.length);
@@ -152,7 +152,7 @@ public sealed interface KeyValueCommand {
     private static byte[] checked(byte[] value) {
       if (value.length > MAX_VALUE_BYTES) {
         throw new IllegalArgumentException(
-            "a value has at most " + MAX_VALUE_BYTES + " bytes, not " + value.length);
+            "a value may have at most " + MAX_VALUE_BYTES + " bytes, not " + value.length);
       }
       return value;
     }

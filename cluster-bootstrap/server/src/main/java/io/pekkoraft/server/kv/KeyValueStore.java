@@ -173,7 +173,7 @@ public final class KeyValueStore implements StateMachine {
     if (KeyValueCommand.fromBytes(query) instanceof Get get) {
       return get(get);
     }
-    throw new IllegalArgumentException("a read that would write");
+    throw new IllegalArgumentException("a query must be a Get command");
   }
 
   @Override
@@ -231,7 +231,7 @@ public final class KeyValueStore implements StateMachine {
     byte version = in.readByte();
     if (version != SNAPSHOT_VERSION) {
       throw new IOException(
-          "a key-value snapshot of version " + version + "; this one reads only 1");
+          "the key-value snapshot has version " + version + ", but this build reads only version 1");
     }
     View restored = new View(view.generation + 1, false);
     restored.appliedIndex = in.readLong();

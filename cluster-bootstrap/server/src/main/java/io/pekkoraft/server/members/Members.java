@@ -113,7 +113,7 @@ public final class Members {
         present -> {
           if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
             throw new RefusedException(
-                Cause.OTHER_MEMBERS, "the members are others than expected: " + present.describe());
+                Cause.OTHER_MEMBERS, "the current members differ from the expected ones, and are: " + present.describe());
           }
           return wanted(present, asked);
         });
@@ -159,15 +159,15 @@ public final class Members {
     }
     if (!asked.keySet().equals(Set.of(MEMBERS, EXPECTED))) {
       throw new IllegalArgumentException(
-          "a whole list is {\"expected\":[...],\"members\":[...]}: the present members, as GET"
-              + " /members has them, and the wanted ones");
+          "to replace all members, send {\"expected\":[...],\"members\":[...]}. \"expected\" is"
+              + " the current list from GET /members, and \"members\" is the new list");
     }
     return configuration(present, asked.get(MEMBERS));
   }
 
   private static Configuration configuration(Configuration present, @Nullable Object list) {
     if (!(list instanceof List<?> entries)) {
-      throw new IllegalArgumentException("the members are a list");
+      throw new IllegalArgumentException("\"members\" and \"expected\" must be lists");
     }
     List<Member> voters = new ArrayList<>();
     List<Member> learners = new ArrayList<>();
@@ -195,7 +195,7 @@ public final class Members {
   private static boolean isVoter(Map<?, ?> asked) {
     Object votes = asked.get(VOTES);
     if (votes != null && !(votes instanceof Boolean)) {
-      throw new IllegalArgumentException("\"votes\" is true or false");
+      throw new IllegalArgumentException("\"votes\" must be true or false");
     }
     return !Boolean.FALSE.equals(votes);
   }
@@ -207,9 +207,8 @@ public final class Members {
   private static Member member(Configuration present, Map<?, ?> asked) {
     if (!KNOWN.containsAll(asked.keySet()) || !(asked.get(ID) instanceof String id)) {
       throw new IllegalArgumentException(
-          "a member is {\"id\":\"d\"}, with \"votes\":false if it is to be a learner, and for one"
-              + " that is new with \"address\" and \"incarnation\" as its own GET /status has"
-              + " them");
+          "a member must look like {\"id\":\"d\"}. Add \"votes\":false for a learner. For a new"
+              + " member, add the \"address\" and \"incarnation\" from that node's GET /status");
     }
     Member known = present.member(NodeId.of(id));
     if (asked.get(INCARNATION) instanceof String incarnation
@@ -229,9 +228,9 @@ public final class Members {
     return MemberChange.joined(
         present,
         NodeId.of(id),
-        "is no member, and this node does not know where it is. Start it with"
-            + " PEKKO_RAFT_JOIN=true: then it joins by itself. Or say its \"address\" and"
-            + " \"incarnation\", as its own GET /status has them");
+        "is not a member, and its address is unknown. Start it with PEKKO_RAFT_JOIN=true, so that"
+            + " it joins by itself, or send the \"address\" and \"incarnation\" from its GET"
+            + " /status");
   }
 
   // --- leadership

@@ -137,7 +137,7 @@ public class HttpProtectionTest {
     assertThatThrownBy(() -> get(client(next, null), address)).isInstanceOf(IOException.class);
     file("node.key", key(next)); // the key and the certificate briefly do not match
     assertThatThrownBy(() -> HttpProtection.of(null, certificate, key, authorities))
-        .hasMessageContaining("the key is not that of the first certificate");
+        .hasMessageContaining("the key does not match the first certificate");
     file("node.crt", certificate(next));
     await(() -> get(client(next, null), address) == 200);
   }
@@ -146,7 +146,7 @@ public class HttpProtectionTest {
   void invalid_token_and_certificate_files_are_refused_at_startup() throws Exception {
     Path empty = file("empty", "\n");
     assertThatThrownBy(() -> HttpProtection.of(empty, null, null, null))
-        .hasMessageContaining("a token is one line");
+        .hasMessageContaining("a token must be one line");
     assertThatThrownBy(() -> HttpProtection.of(null, empty, null, null))
         .hasMessageContaining("set together");
     assertThatThrownBy(() -> HttpProtection.of(null, empty, empty, null))

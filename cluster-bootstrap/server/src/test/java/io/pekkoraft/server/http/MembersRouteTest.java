@@ -139,13 +139,13 @@ class MembersRouteTest {
     String wanted = "{\"expected\":" + present + ",\"members\":[\"a\",\"c\"]}";
     assertAnswer("POST /members", wanted, 200);
     assertThat(node.members.isSameAs(new Configuration(List.of(A, C)))).isTrue();
-    assertAnswer("POST /members", wanted, 409, "OtherMembers", "others than expected: a, c");
+    assertAnswer("POST /members", wanted, 409, "OtherMembers", "expected ones, and are: a, c");
     assertAnswer(
         "POST /members",
         "{\"expected\":[\"a\"],\"members\":[\"a\"]}",
         409,
         "OtherMembers",
-        "others than expected: a, c");
+        "expected ones, and are: a, c");
   }
 
   @Test

@@ -54,13 +54,15 @@ class StructuresRouteTest {
 
   @Test
   void an_invalid_request_is_refused_with_a_description_of_the_valid_form() {
-    curl("curl -X PUT --data-binary 1 '/map/m/a?tll=3s'  # PUT has no parameter 'tll' here, but");
-    curl("curl -X PUT --data-binary 1 '/map/m/a?ttl=3h'  # a duration is 500ms, 30s or 5m");
-    curl("curl -d '{\"puts\":[]}' /map/m  # a step has");
-    curl("curl -d 'x' /map/m  # no JSON object");
+    curl("curl -X PUT --data-binary 1 '/map/m/a?tll=3s'  # PUT has no parameter 'tll' here; it"
+            + " accepts");
+    curl("curl -X PUT --data-binary 1 '/map/m/a?ttl=3h'  # a duration must look like 500ms, 30s or"
+            + " 5m");
+    curl("curl -d '{\"puts\":[]}' /map/m  # may have only the fields");
+    curl("curl -d 'x' /map/m  # expected a JSON object");
     curl("curl -X PUT --data-binary many /map/counters/n");
     curl("curl -X POST '/counters/n?add=1'  # is no number");
-    curl("curl -X POST '/locks/l?owner=a'  # has a time to live");
+    curl("curl -X POST '/locks/l?owner=a'  # needs a time to live");
     curl("curl -X POST '/locks/l?ttl=3s'  # as ?owner=worker-7");
     curl("curl -X DELETE /locks/l  # as ?owner=worker-7");
     curl("curl -X POST '/locks/l?owner=a&ttl=3s&permits=0'  # 1 to 2147483647 permits");
@@ -69,7 +71,7 @@ class StructuresRouteTest {
     curl("curl '/watch/m?after=-1'  # 400");
     curl("curl '/watch/m?after=1000000'  # 410");
     curl("curl /watch/  # at /watch/MAP, MAP must not be empty");
-    curl("curl /counters/n  # 409 {\"detail\":\"what 'counters/n' has is no number\"");
+    curl("curl /counters/n  # 409 {\"detail\":\"the value of 'counters/n' is not a number\"");
     curl("curl '/counters/n?add=1'  # GET has no parameter 'add' here\"");
     curl("curl -X PUT --data-binary 1 /map/m/  # at /map/MAP/KEY, MAP and KEY must not be");
     curl("curl -X PUT --data-binary 1 /map//a  # at /map/MAP/KEY, MAP and KEY must not be");
@@ -79,8 +81,9 @@ class StructuresRouteTest {
   void an_empty_parameter_is_not_treated_as_absent() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 2 '/map/m/a?if='  # ?if= takes a number");
-    curl("curl -X PUT --data-binary 2 '/map/m/a?ttl='  # a duration is 500ms, 30s or 5m");
-    curl("curl -X PUT --data-binary 2 '/map/m/a?ttl=0s'  # without one the key stays");
+    curl("curl -X PUT --data-binary 2 '/map/m/a?ttl='  # a duration must look like 500ms, 30s or"
+            + " 5m");
+    curl("curl -X PUT --data-binary 2 '/map/m/a?ttl=0s'  # must be more than 0");
     curl("curl '/watch/m?after='  # ?after= takes a number");
     curl("curl /map/m/a  # 200 1");
   }

@@ -156,7 +156,7 @@ class ToolsOverHttpsTest {
   void a_trusted_certificate_of_another_host_is_refused() {
     variables.put(AUTHORITIES, file("worker.crt"));
     assertThat(raft(1, "status", "--node", "https://127.0.0.1:" + serve("worker")))
-        .contains("is refused", "ask the node by a name that it has");
+        .contains("is refused", "use a host name that the certificate lists");
   }
 
   @Test
@@ -209,7 +209,7 @@ class ToolsOverHttpsTest {
         .contains("at a, no snapshot: the disk is full");
     node.backup = new byte[] {1};
     assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
-        .contains("at a, the backup broke off");
+        .contains("at a, the downloaded backup is incomplete or damaged");
     String tooLong = file("k".repeat(250));
     assertThat(raft(1, "backup", tooLong, "--node", plain))
         .contains(tooLong + " cannot be written");

@@ -32,7 +32,7 @@ public final class BackupRoute {
 
   private static final String STALE = "consistency=local";
   private static final String NO_LEADER =
-      "a backup needs a leader. For a possibly stale one, use bin/raft backup --stale, or ?"
+      "a backup needs a leader. For a possibly stale backup, use bin/raft backup --stale, or ?"
           + STALE
           + ". There is no leader: ";
 
@@ -55,7 +55,7 @@ public final class BackupRoute {
       return group.staleBackup(TIMEOUT).handle(BackupRoute::backup);
     }
     if (!consistency.equals("linearizable")) {
-      return now(Problem.malformed("the consistency of a backup is linearizable or local"));
+      return now(Problem.malformed("the consistency of a backup must be linearizable or local"));
     }
     return group
         .status()

@@ -61,7 +61,7 @@ public final class MembersRoute {
     if (!mayChange && !request.method().equals(HttpMethods.GET)) {
       return now(
           Problem.forbidden(
-              "the members are not changed over HTTP here: "
+              "membership changes over HTTP are disabled on this node: "
                   + SETTING
                   + " (PEKKO_RAFT_HTTP_CHANGE_MEMBERS) is off"));
     }
@@ -82,7 +82,8 @@ public final class MembersRoute {
       }
       String to = parameters.get("to");
       return parameters.size() > 1 || to == null || to.isEmpty()
-          ? malformed("it is /transfer?to=ID, or /transfer alone: to the best-prepared member")
+          ? malformed("use /transfer?to=ID, or /transfer without parameters to let the leader choose its"
+                  + " successor")
           : members.transfer(to);
     }
     if (path.startsWith(ONE)) {

@@ -43,7 +43,7 @@ public final class SkipRoute {
     } catch (NumberFormatException malformed) {
       return now(
           Problem.malformed(
-              "say which command: " + PATH + "?index=INDEX&hash=HASH, as GET /status shows them"));
+              "name the command to skip: " + PATH + "?index=INDEX&hash=HASH, with the index and the hash from GET /status"));
     }
     return group
         .skip(index, hash, timeout)

@@ -113,7 +113,7 @@ public final class KeyWrites {
     return bodies.readLarge(
         request,
         Bodies.MAX_BYTES,
-        "a body has at most " + Bodies.MAX_BYTES + " bytes: send it in parts",
+        "a body may have at most " + Bodies.MAX_BYTES + " bytes: send it in parts",
         body -> {
           RaftGroup group = node.group();
           if (group == null) {
@@ -152,7 +152,7 @@ public final class KeyWrites {
   private @Nullable HttpResponse refusal(List<Write> writes) {
     for (Write write : writes) {
       if (write instanceof KeyValueCommand.Put put && put.value().length > maxValueBytes) {
-        return Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more");
+        return Problem.tooLarge(valueLimit() + "; the value of " + put.key() + " is larger");
       }
       if (write instanceof KeyValueCommand.Delete && !node.limits().state().deletesMany()) {
         return PrefixDeletes.needsUpgrade();
@@ -200,12 +200,12 @@ public final class KeyWrites {
   }
 
   public String valueLimit() {
-    String limit = "a value has at most " + maxValueBytes + " bytes";
+    String limit = "a value may have at most " + maxValueBytes + " bytes";
     return maxValueBytes == KeyValueCommand.MAX_VALUE_BYTES
         ? limit
         : limit
-            + " here; pekko-raft.node.max-value-bytes and pekko-raft.max-command-bytes, on all"
-            + " members, allow up to "
+            + " here; raise pekko-raft.node.max-value-bytes and pekko-raft.max-command-bytes on"
+                  + " all members to allow up to "
             + KeyValueCommand.MAX_VALUE_BYTES;
   }
 

@@ -62,8 +62,9 @@ final class PrefixDeletes {
   static HttpResponse needsUpgrade() {
     return Problem.of(
         new Outcome.Rejected(
-            "deleting by prefix or in POST /kv needs this version on all members: upgrade them, or"
-                + " delete the keys one by one. A node that is still catching up also says this"));
+            "deleting by prefix or in POST /kv needs this version on all members: upgrade them,"
+                + " or delete the keys one by one. A node that is still catching up also returns"
+                + " this error"));
   }
 
   static CompletionStage<HttpResponse> delete(

@@ -72,7 +72,7 @@ public final class WriteLines {
       } catch (RequestJson.TooLongException tooLong) {
         throw tooLong;
       } catch (CharacterCodingException wrong) {
-        throw new IllegalArgumentException("line " + number + ": no text in UTF-8", wrong);
+        throw new IllegalArgumentException("line " + number + ": invalid UTF-8", wrong);
       } catch (IllegalArgumentException wrong) {
         throw new IllegalArgumentException(
             "line "
@@ -101,7 +101,7 @@ public final class WriteLines {
       }
     }
     throw new IllegalArgumentException(
-        "it has to be {\"key\":\"KEY\",\"value\":\"TEXT\"} or"
+        "a line must be {\"key\":\"KEY\",\"value\":\"TEXT\"} or"
             + " {\"key\":\"KEY\",\"base64\":\"BYTES\"} or {\"key\":\"KEY\",\"delete\":true}");
   }
 

@@ -18,9 +18,9 @@ public record KeySettings(long tableBytes, Duration keptFor) {
   /** Describes the consequence of a full table, and the remedy. */
   String advice() {
     return ("writes with a new Idempotency-Key are refused until older keys expire, %s after their"
-            + " first use. Writes without one go on, and the last eighth of the table is kept for"
-            + " deletions and releases. On all nodes, shorten %s, or raise %s, whose default grows"
-            + " with the heap (-Xmx)")
+            + " first use. Writes without that header still succeed, and the last eighth of the"
+            + " table is kept for deletions and lock releases. On all nodes, shorten %s, or"
+            + " raise %s, whose default grows with the heap (-Xmx)")
         .formatted(inWords(keptFor), KEPT_FOR, KeyRoom.SETTING);
   }
 

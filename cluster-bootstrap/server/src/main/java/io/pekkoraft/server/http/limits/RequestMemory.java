@@ -96,8 +96,8 @@ public final class RequestMemory {
     }
     return bytes > limits.budget().maxLeaseBytes()
         ? Problem.tooLarge(
-            "this request needs more memory than this node has for one: send it in parts, or give"
-                + " the node a larger heap (-Xmx)")
+            "this request needs more memory than this node allows for a single request: send it"
+                + " in parts, or give the node a larger heap (-Xmx)")
         : limits.refusal(Resource.BUFFERS);
   }
 

@@ -41,8 +41,8 @@ public record Usage(
     CONNECTIONS(
         "connections",
         "all connections are in use",
-        "idle connections are closed, and new ones are refused if none is idle. Use fewer, or raise"
-            + " pekko.http.server.max-connections and the heap (-Xmx)"),
+        "idle connections are closed, and new ones are refused if none is idle. Use fewer"
+            + " connections, or raise pekko.http.server.max-connections and the heap (-Xmx)"),
     LOCKS(
         "locks",
         "the lock table is full",

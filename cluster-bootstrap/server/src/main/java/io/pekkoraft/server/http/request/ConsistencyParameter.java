@@ -24,7 +24,8 @@ public final class ConsistencyParameter {
     }
     if (!query.startsWith(NAME)) {
       throw new IllegalArgumentException(
-          "a question mark in a key is written %3F; a key has no query but consistency=");
+          "a question mark in a key must be written %3F; the only query parameter allowed here is"
+              + " consistency=");
     }
     String value = query.substring(NAME.length()).replaceAll("%3[aA]", ":");
     Matcher atMost = AT_MOST.matcher(value);
@@ -43,8 +44,8 @@ public final class ConsistencyParameter {
       case "local" -> ReadConsistency.local();
       default ->
           throw new IllegalArgumentException(
-              "consistency is linearizable, lease, local, at-most:500ms (or in s), or"
-                  + " not-before:INDEX; not '"
+              "consistency must be linearizable, lease, local, at-most:TIME (such as 500ms or"
+                  + " 2s), or not-before:INDEX, but is '"
                   + value
                   + "'");
     };

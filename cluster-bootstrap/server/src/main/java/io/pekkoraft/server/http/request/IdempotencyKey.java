@@ -47,7 +47,7 @@ public record IdempotencyKey(String text, Duration keptFor) {
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "the header %s has 1 to %d bytes, not %d".formatted(HEADER, MAX_BYTES, bytes));
+          "the header %s must have 1 to %d bytes, not %d".formatted(HEADER, MAX_BYTES, bytes));
     }
     return new IdempotencyKey(text, keptFor);
   }

@@ -71,7 +71,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   public List<Condition> onWriteOf(String key) {
     if (ifMatch.size() > 1 || !ifNoneMatch.stream().allMatch(ANY::equals)) {
       throw new IllegalArgumentException(
-          "a write takes If-Match with one ETag or *, and If-None-Match only with *");
+          "on a write, If-Match must be one ETag or *, and If-None-Match must be *");
     }
     Condition absent = revision(key, 0);
     Condition present = new Condition(key, Condition.Test.PRESENT, 0, new byte[0]);

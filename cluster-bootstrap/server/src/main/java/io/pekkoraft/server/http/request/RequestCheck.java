@@ -54,12 +54,12 @@ public final class RequestCheck {
       return Optional.empty();
     }
     if ("".equals(target.query()) && !route.hint().isEmpty()) {
-      return Optional.of(withHint(route, "the address ends with a question mark"));
+      return Optional.of(withHint(route, "the URL ends with a question mark"));
     }
     Set<String> seen = new HashSet<>();
     for (String name : target.parameterNames()) {
       if (!route.parameters().contains(name)) {
-        String known = route.parameters().isEmpty() ? "" : ", but " + route.parameters();
+        String known = route.parameters().isEmpty() ? "" : "; it accepts " + route.parameters();
         return Optional.of(
             withHint(
                 route,

@@ -191,9 +191,10 @@ public final class Problem {
     }
     if (outcome instanceof Outcome.TooLarge large) {
       return tooLarge(
-          "a command has at most "
+          "a command may have at most "
               + large.limitBytes()
-              + " bytes; pekko-raft.max-command-bytes, on all members, allows larger ones");
+              + " bytes; raise pekko-raft.max-command-bytes on all members to allow larger"
+                    + " commands");
     }
     if (outcome instanceof Outcome.Rejected rejected) {
       return problem(StatusCodes.CONFLICT, "Rejected", MembersResponse.NOT_DONE, rejected.reason());

@@ -217,17 +217,17 @@ public final class HttpProtection {
     return Problem.forbidden(
         "a node without a token takes this request only from the machine itself, and "
             + why
-            + ". To administer it from elsewhere, set pekko-raft.node.http.token-file");
+            + ". To administer the node from elsewhere, set pekko-raft.node.http.token-file");
   }
 
   private HttpResponse unauthorized(Access access) {
     if (token == null) {
       return Problem.unauthorized(
-          "this node wants a client certificate from an authority that it trusts");
+          "this node requires a client certificate from an authority that it trusts");
     }
     HttpResponse refusal =
         Problem.unauthorized(
-            "this node wants its token: use curl -H 'Authorization: Bearer TOKEN', or"
+            "this node requires its token: use curl -H 'Authorization: Bearer TOKEN', or"
                 + " PEKKO_RAFT_HTTP_TOKEN_FILE for bin/raft"
                 + (asksClients ? ", or a client certificate" : ""));
     // With this challenge a browser asks for the token as a password, to show the status page.

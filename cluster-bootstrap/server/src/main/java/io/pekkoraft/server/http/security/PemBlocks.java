@@ -78,7 +78,7 @@ final class PemBlocks {
       throw file.unusable(
           keys.isEmpty()
               ? "has no private key: a line -----BEGIN PRIVATE KEY----- is missing"
-              : "has " + keys.size() + " private keys; keep only the one of the certificate");
+              : "has " + keys.size() + " private keys; keep only the key that matches the certificate");
     }
     Block key = keys.get(0);
     boolean hasPassword =

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class PemFiles {
   private static final char[] NO_PASSWORD = {};
   private static final String WRONG_ORDER =
-      "is no chain: put the own certificate first, then each issuer once, in order";
+      "is not a valid certificate chain: put the leaf certificate first, then each issuer once,"
+          + " in order";
 
   private PemFiles() {}
 
@@ -56,8 +57,8 @@ public final class PemFiles {
       @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
     if ((certificate == null) != (key == null)) {
       throw new IllegalArgumentException(
-          "a certificate and its key are set together, or neither; if one file has both, name it"
-              + " twice");
+          "a certificate and its key must be set together; if one file contains both, use that"
+              + " file for both settings");
     }
     return new ReloadedValue<>(
         Stream.of(certificate, key, authorities).filter(Objects::nonNull).toList(),
@@ -90,7 +91,7 @@ public final class PemFiles {
         }
       }
       throw keyFile.unusable(
-          "has the wrong key: the key is not that of the first certificate in " + chainFile);
+          "has the wrong key: the key does not match the first certificate in " + chainFile);
     }
     KeyStore own = KeyStore.getInstance("PKCS12");
     own.load(null, null);

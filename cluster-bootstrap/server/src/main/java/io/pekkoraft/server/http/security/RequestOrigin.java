@@ -33,7 +33,8 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
     for (String origin : allowedOrigins) {
       if (!ORIGIN.matcher(lower(origin)).matches()) {
         throw new IllegalArgumentException(
-            "allowed-origins has '%s'; an origin is like https://shop.example:8443, without a path or a wildcard"
+            ("allowed-origins has '%s'; an origin must look like https://shop.example:8443,"
+                + " without a path or a wildcard")
                 .formatted(origin));
       }
     }
@@ -49,21 +50,21 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
             .filter(InetAddress::isLoopbackAddress)
             .isPresent();
     if (!isLoopback) {
-      return Optional.of("it does not come from a loopback address");
+      return Optional.of("the request does not come from a loopback address");
     }
     for (HttpHeader header : request.getHeaders()) {
       String name = header.lowercaseName();
       if (FORWARDING.contains(name) || name.startsWith("x-forwarded-")) {
-        return Optional.of("it has the header " + header.name() + ", which proxies add");
+        return Optional.of("the request has the header " + header.name() + ", which proxies add");
       }
     }
     if (request.protocol().equals(HttpProtocols.HTTP_1_0)) {
       // Catches nginx: by default it adds no header and rewrites Host, but it uses HTTP/1.0.
-      return Optional.of("it uses HTTP/1.0, as proxies do");
+      return Optional.of("the request uses HTTP/1.0, as proxies do");
     }
     return isOwn(host(request))
         ? Optional.empty()
-        : Optional.of("its Host header does not name this machine; ask at 127.0.0.1");
+        : Optional.of("the Host header does not name this machine; send the request to 127.0.0.1");
   }
 
   /**

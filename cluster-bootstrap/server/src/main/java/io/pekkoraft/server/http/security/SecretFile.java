@@ -33,7 +33,8 @@ public record SecretFile(Path path, String text) {
   static SecretFile read(Path path) {
     if (mayBeSecret(path)) {
       throw new IllegalArgumentException(
-          "there is no file '%.2s...'. The name is cut because it looks like a secret: save the secret in a file, and give that file's path"
+          ("there is no file '%.2s...'. The name is truncated here because it looks like a secret:"
+              + " save the secret in a file, and give that file's path")
               .formatted(path));
     }
     byte[] bytes;

@@ -28,6 +28,6 @@ public final class TokenFile {
     } else {
       return token;
     }
-    throw file.unusable(fault + "; a token is one line of ASCII without blanks");
+    throw file.unusable(fault + "; a token must be one line of ASCII without blanks");
   }
 }

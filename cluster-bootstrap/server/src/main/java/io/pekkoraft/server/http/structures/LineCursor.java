@@ -21,7 +21,7 @@ record LineCursor(long epoch, long revision, int lines) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "?cursor= takes the \"cursor\" of a watch's line or of /map/MAP, not '" + text + "'");
+          "?cursor= takes the \"cursor\" field from a line of a watch or from GET /map/MAP, not '" + text + "'");
     }
     return new LineCursor(
         Long.parseUnsignedLong(parts.group(1), 16),

@@ -64,7 +64,7 @@ final class LockRoute {
     }
     Duration timeToLive = asked.duration("ttl");
     if (timeToLive.isZero()) {
-      throw new IllegalArgumentException("a lock has a time to live, as ?ttl=30s");
+      throw new IllegalArgumentException("a lock needs a time to live, such as ?ttl=30s");
     }
     // A quarter of the timeout is reserved for the response.
     Duration most = timeout.multipliedBy(3).dividedBy(4);
@@ -103,8 +103,8 @@ final class LockRoute {
     }
     if (asked.once().isGiven()) {
       throw new IllegalArgumentException(
-          "a release with ?token= takes no Idempotency-Key until all members are upgraded; send it"
-              + " without the header, it is safe to repeat");
+          "a release with ?token= takes no Idempotency-Key until all members are upgraded; omit"
+              + " the header, since the release is safe to repeat");
     }
     // An older member cannot release by token. Checking the token first is not atomic, but it
     // catches a request that was delayed on its way to this node.
@@ -229,7 +229,7 @@ final class LockRoute {
   private static HttpResponse verdict(Answer answer) {
     return answer.status() == Status.HELD
         ? StructureCalls.json("token", answer.numbers().get(0))
-        : Problem.held("others have it: " + answer.items().stream().map(Item::key).toList());
+        : Problem.held("the lock is held by: " + answer.items().stream().map(Item::key).toList());
   }
 
   private static Map<String, Object> owners(Answer answer) {

@@ -76,7 +76,7 @@ final class MapRoute {
     Duration ttl = timeToLive == null ? Duration.ZERO : StructureRequest.parseDuration(timeToLive);
     if (timeToLive != null && ttl.isZero()) {
       throw new IllegalArgumentException(
-          "a time to live is more than 0; without one the key stays");
+          "a time to live must be more than 0; omit it to keep the key indefinitely");
     }
     return new Change(Change.Kind.PUT, key, value, 0, ttl.toNanos(), false);
   }
@@ -128,7 +128,7 @@ final class MapRoute {
             return StructureCalls.json(
                 "value", value == null ? 0 : Long.parseLong(new String(value, UTF_8)));
           } catch (NumberFormatException wrong) {
-            return Problem.of(new Outcome.Rejected("what '" + key + "' has is no number"));
+            return Problem.of(new Outcome.Rejected("the value of '" + key + "' is not a number"));
           }
         });
   }

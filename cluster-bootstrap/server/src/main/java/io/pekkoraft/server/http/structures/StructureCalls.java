@@ -185,7 +185,7 @@ final class StructureCalls {
       case NOT_MET ->
           new CallResult.Refused(
               Problem.notMet(
-                  "nothing is changed; the revisions are "
+                  "a condition is not met, so nothing is changed; the current revisions are "
                       + answer.items().stream()
                           .map(item -> item.key() + ": " + item.revision())
                           .distinct()

@@ -31,19 +31,19 @@ public final class StructureJson {
   public static Command.Update step(String prefix, ByteString body) {
     Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
     if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {
-      throw new IllegalArgumentException("a step has \"if\", \"put\" and \"remove\"");
+      throw new IllegalArgumentException("an update may have only the fields \"if\", \"put\" and \"remove\"");
     }
     List<Condition> conditions = new ArrayList<>();
     for (Map<?, ?> condition : objects(json, "if", List.of("key", "revision"))) {
       if (!(condition.get("revision") instanceof Long revision)) {
-        throw new IllegalArgumentException("a revision is a whole number; 0: the key is absent");
+        throw new IllegalArgumentException("a revision must be a whole number; 0 means that the key must be absent");
       }
       conditions.add(Preconditions.revision(prefix + text(condition, "key"), revision));
     }
     List<Change> changes = new ArrayList<>();
     for (Map<?, ?> put : objects(json, "put", List.of("key", "value", "base64", "ttl"))) {
       if (put.containsKey("value") && put.containsKey("base64")) {
-        throw new IllegalArgumentException("\"base64\" stands in place of \"value\"");
+        throw new IllegalArgumentException("give either \"value\" or \"base64\", not both");
       }
       byte[] value =
           put.containsKey("base64")
@@ -54,7 +54,7 @@ public final class StructureJson {
     }
     for (Object key : list(json, "remove")) {
       if (!(key instanceof String)) {
-        throw new IllegalArgumentException("\"remove\" is a list of keys, each a text");
+        throw new IllegalArgumentException("\"remove\" must be a list of strings");
       }
       changes.add(new Change(Change.Kind.REMOVE, prefix + key, NO_BYTES, 0, 0, false));
     }
@@ -65,7 +65,7 @@ public final class StructureJson {
     List<Map<?, ?>> objects = new ArrayList<>();
     for (Object one : list(json, name)) {
       if (!(one instanceof Map<?, ?> object) || !keys.containsAll(object.keySet())) {
-        throw new IllegalArgumentException("\"" + name + "\" has objects with some of " + keys);
+        throw new IllegalArgumentException("\"" + name + "\" must be a list of objects with no other fields than " + keys);
       }
       objects.add(object);
     }
@@ -79,21 +79,21 @@ public final class StructureJson {
     if (json.get(name) instanceof List<?> several) {
       return several;
     }
-    throw new IllegalArgumentException("\"" + name + "\" is a list: [...]");
+    throw new IllegalArgumentException("\"" + name + "\" must be a list: [...]");
   }
 
   private static String text(Map<?, ?> object, String name) {
     if (object.get(name) instanceof String text) {
       return text;
     }
-    throw new IllegalArgumentException("\"" + name + "\" is missing, or no text");
+    throw new IllegalArgumentException("\"" + name + "\" is missing or is not a string");
   }
 
   private static byte[] bytes(String text) {
     try {
       return WriteLines.bytes(text);
     } catch (CharacterCodingException wrong) {
-      throw new IllegalArgumentException("a value has half of a character", wrong);
+      throw new IllegalArgumentException("a value contains an unpaired surrogate", wrong);
     }
   }
 }

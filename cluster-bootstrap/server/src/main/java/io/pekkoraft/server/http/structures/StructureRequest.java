@@ -38,7 +38,7 @@ record StructureRequest(
   String owner() {
     String owner = parameter("owner", "");
     if (owner.isEmpty()) {
-      throw new IllegalArgumentException("a lock has an owner, as ?owner=worker-7");
+      throw new IllegalArgumentException("a lock needs an owner, such as ?owner=worker-7");
     }
     return owner;
   }
@@ -46,7 +46,7 @@ record StructureRequest(
   int permits() {
     long permits = has("permits") ? number("permits") : 1;
     if (permits < 1 || permits > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException("there are 1 to " + Integer.MAX_VALUE + " permits");
+      throw new IllegalArgumentException("a lock must have 1 to " + Integer.MAX_VALUE + " permits");
     }
     return (int) permits;
   }
@@ -62,7 +62,7 @@ record StructureRequest(
   static Duration parseDuration(String text) {
     Matcher matcher = DURATION.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("a duration is 500ms, 30s or 5m, not '" + text + "'");
+      throw new IllegalArgumentException("a duration must look like 500ms, 30s or 5m, not '" + text + "'");
     }
     long number = Long.parseLong(matcher.group(1));
     Duration duration =
@@ -72,7 +72,7 @@ record StructureRequest(
           default -> Duration.ofMinutes(number);
         };
     if (duration.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("a duration is at most " + LONGEST.toDays() + " days");
+      throw new IllegalArgumentException("a duration must be at most " + LONGEST.toDays() + " days");
     }
     return duration;
   }

@@ -119,9 +119,9 @@ final class WatchLines {
   }
 
   static String forgotten(String map) {
-    return "what happened after that revision is not known: read /map/"
+    return "the changes after that revision are not available: read /map/"
         + map
-        + ", and watch from its cursor";
+        + ", and watch from the cursor in that response";
   }
 
   private static Map<String, @Nullable Object> revision(LineCursor cursor) {
