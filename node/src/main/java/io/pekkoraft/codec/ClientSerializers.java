@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializers for the messages between remote clients and members. */
 final class ClientSerializers {
-  /** One byte each for the id delta, the kind, the timeout and the command's length. */
+  /** The minimum size of a request: one byte each for id delta, kind, timeout and command length. */
   private static final int MIN_REQUEST_BYTES = 4;
 
   private static final Duration LONGEST = Duration.ofDays(365);
@@ -156,7 +156,7 @@ final class ClientSerializers {
     }
   }
 
-  /** Layout: that of a {@code ForwardReply}, without the term. */
+  /** Layout: the same as a {@code ForwardReply}, without the term. */
   static final class OfOutcomes extends Serializer<Outcomes> {
     OfOutcomes() {
       super(false, true);

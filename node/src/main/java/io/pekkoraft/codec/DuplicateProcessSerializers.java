@@ -37,9 +37,7 @@ final class DuplicateProcessSerializers {
   }
 
   /**
-   * Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 1 if a
-   * duplicate is suspected, and otherwise 0. It is 2 if a process must stop, and is then followed
-   * by that process's boot id.
+   * Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 0 normally, 1 if a duplicate process is suspected, and 2 if a process must stop. A flag of 2 is followed by the boot id of that process.
    */
   static final class OfLivesHeard extends MessageSerializer<LivesHeard> {
     @Override

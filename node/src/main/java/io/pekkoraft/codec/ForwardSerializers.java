@@ -21,10 +21,10 @@ import java.util.List;
 
 /** Serializers for the messages that forward client commands to the leader. */
 final class ForwardSerializers {
-  /** One byte each for the id delta, the kind and the command's length. */
+  /** The minimum size of a request: one byte each for id delta, kind and command length. */
   private static final int MIN_FORWARDED_BYTES = 3;
 
-  /** One byte each for the id delta, the outcome's type id and its first field. */
+  /** The minimum size of an outcome: one byte each for id delta, type id and first field. */
   private static final int MIN_ANSWERED_BYTES = 3;
 
   private ForwardSerializers() {}

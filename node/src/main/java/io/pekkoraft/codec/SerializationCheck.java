@@ -16,9 +16,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Checks, before a node starts, that its message types are bound to its own serializers. A
- * configuration that binds them to another serializer, or a repackaged jar without {@code
- * reference.conf}, would otherwise show only as silence between members.
+ * Checks at startup that the message types of pekko-raft are bound to the right serializers. The bindings can be overridden by the configuration, or lost when a repackaged jar omits {@code reference.conf}. Without this check, the only symptom would be that members receive no messages.
  */
 public final class SerializationCheck {
 

@@ -10,8 +10,7 @@ import io.pekkoraft.message.Resignation;
  * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses
  * that round, so a member of 0.3.0 ignores the message.
  *
- * <p>Flight records and the test kit show the wire form too, because tools and programs that were
- * written for a release expect it.
+ * <p>The flight recorder and the test kit also show the wire form, because programs written for earlier releases expect that form.
  */
 public final class WireForms {
   private WireForms() {}

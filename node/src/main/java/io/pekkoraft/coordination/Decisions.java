@@ -34,16 +34,14 @@ final class Decisions {
   private long proposed;
 
   /**
-   * Forgets all proposals at a new term. Earlier ones cannot be applied after those of the new
-   * term.
+   * Forgets all proposals when a new term begins. This is safe because a proposal of an earlier term is never applied after a proposal of the new term.
    */
   void clear() {
     pending.clear();
   }
 
   /**
-   * Adds a barrier. Once it is applied, no proposal of a previous coordinator in this term is still
-   * in flight.
+   * Adds a no-op proposal as a barrier. After a restart of the coordinator actor, proposals of its previous instance may still be in flight. They are all settled once the barrier is applied.
    */
   void awaitAllBefore(long term) {
     pending.put(BARRIER.name(), new Pending(new TableProposal(++proposed, term, BARRIER), null));
@@ -91,8 +89,8 @@ final class Decisions {
     if (!barrierFailed && (fate == Fate.APPLIED || !decision.unsure)) {
       pending.remove(name);
     }
-    // Otherwise it may be in the log, and is retried. The expected token prevents a double effect,
-    // and once the retry is applied, the first attempt cannot be applied later.
+    // Otherwise the proposal may be in the log, and is retried. Its expected token keeps it from
+    // taking effect twice. Once the retry is applied, the first attempt can no longer be applied.
     return true;
   }
 

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A <em>chained</em> lease ends no later than the leader's own lease. It therefore expires
  *       before another leader is elected, except in a leadership transfer.
- *   <li>A lease with a <em>time to live</em> counts from a ping that was sent before the answering
- *       leader could be replaced.
+ *   <li>A lease with a <em>time to live</em> starts when the session sends its ping. The leader answers only while its own lease is valid, so the ping was sent before any later leader was elected.
  *   <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the
  *       revocation is pending, the session gets no pong that could renew the lease ({@link
  *       Decisions#isWithheld}).
@@ -139,7 +138,7 @@ public final class Grants {
       return new Answer(null, List.of());
     }
     List<TableProposal> proposals = proposals(nowNanos);
-    // A session that these proposals deprive of a name gets no pong from now on.
+    // If one of these proposals revokes a grant of this session, the session gets no pong.
     Pong pong =
         decisions.isWithheld(ping.session())
             ? null
@@ -216,8 +215,7 @@ public final class Grants {
   }
 
   /**
-   * Returns true if another holder has the name. A request keeps waiting if that holder is a silent
-   * session of the same owner.
+   * Returns true if the request must be refused because the name has another holder. If that holder has the same owner and has stopped pinging, the request waits instead.
    */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
@@ -302,7 +300,7 @@ public final class Grants {
 
   /**
    * Returns true if the chained leases that this member granted in earlier terms have expired.
-   * Voters re-elect the same leader without waiting for its lease.
+   * They need a separate check, because voters may re-elect a leader before its old lease has expired.
    */
   private boolean isOverFromEarlierTerms(long nowNanos) {
     Long answered = answeredBeforeNanos;

@@ -19,13 +19,13 @@ public record GrantsSettings(
     long handlerGraceNanos,
     long rebalanceAfterNanos) {
 
-  /** The handler grace on a leader's clock, which may be fast. */
+  /** Returns the handler grace, lengthened to allow for a leader's clock that runs fast. */
   long graceNanos() {
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
   /**
-   * Returns how long a new leader waits for sessions to find it before it treats them as silent.
+   * Returns how long a new leader waits for the first ping of a session before it treats the session as silent.
    */
   long attachNanos() {
     return Math.max(3 * pingIntervalNanos, handlerGraceNanos);

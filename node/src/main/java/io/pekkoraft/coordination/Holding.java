@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class Holding {
   /**
-   * If only stale pongs arrive for this many leader lease durations, the group is assumed to have
-   * been reset.
+   * The group is assumed to have been reset if all pongs are stale for this multiple of the leader's lease duration.
    */
   private static final int SILENT_LEASES = 20;
 
@@ -63,8 +62,7 @@ public final class Holding {
   }
 
   /**
-   * @param endedBootIds the boot ids of a few earlier runs under the same name that have certainly
-   *     ended
+   * @param endedBootIds the boot ids of recent sessions with the same name whose processes are known to have ended
    */
   public Holding(SessionId id, List<Long> endedBootIds) {
     this.id = id;
@@ -262,8 +260,7 @@ public final class Holding {
   }
 
   /**
-   * Returns false for a reordered pong, which may list a grant that has since moved. The leader
-   * waits for a lease to expire before it revokes the grant, but does not wait after a release.
+   * Returns false for a pong that arrives out of order. Such a pong may list a grant that this session has since released, and the leader reassigns a released name without waiting for the lease to expire.
    */
   private boolean isNewest(Pong pong) {
     Pong before = newest;
@@ -271,9 +268,7 @@ public final class Holding {
   }
 
   /**
-   * True if the group was recovered or restored since the last answer. The lost part of its log may
-   * have given a name to another session, with a greater token. So a grant that has not stayed
-   * valid here is given back, and the name is granted again with a new token.
+   * Returns true if the group was recovered or restored since the last pong. The lost part of its log may have given a name to another session, with a greater token. The caller therefore releases every grant whose lease is no longer valid, so that the name is granted again with a new token.
    */
   private boolean isFirstOfRecoveredGroup(Pong pong) {
     Pong before = newest;

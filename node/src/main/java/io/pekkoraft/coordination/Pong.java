@@ -36,10 +36,10 @@ public record Pong(
     List<Instance> instances)
     implements CoordinationMessage {
 
-  /** Enough for the microseconds of a term of eight years. */
+  /** The number of low bits of the counter that count microseconds. They suffice for a term of eight years. */
   private static final int COUNTER_BITS = 48;
 
-  /** Fourteen bits, because a counter on the wire has to be below 2^62. */
+  /** The mask of the epoch hash in the counter's high bits. It has 14 bits, because the wire format limits a counter to 62 bits. */
   private static final long EPOCH_MASK = (1 << 14) - 1;
 
   /**
@@ -80,8 +80,7 @@ public record Pong(
   public record Refusal(String name, String heldBy) {}
 
   /**
-   * Returns the first counter of an epoch. Two restores of one backup use the same terms, so the
-   * upper bits hold a hash of the epoch. A separate field would be unreadable for older releases.
+   * Returns the first counter of an epoch, whose high bits hold a hash of the epoch. The hash distinguishes two restores of the same backup, which use the same terms. It is part of the counter because older releases could not read an additional field.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;

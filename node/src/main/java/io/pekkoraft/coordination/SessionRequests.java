@@ -23,8 +23,7 @@ final class SessionRequests {
   record Asked(Acquisition acquisition, long sinceNanos) {}
 
   /**
-   * The estimated bytes per name, besides the name itself, including its instance and release
-   * entries.
+   * The estimated number of bytes that a name adds to a ping, not counting its characters. The estimate includes the name's entries in the lists of instances and releases.
    */
   private static final int OFFER_OVERHEAD = 48;
 
@@ -118,7 +117,7 @@ final class SessionRequests {
     return offerWeight(asked.name()) + asked.owner().getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /** A path of this process is sent without its address. */
+  /** Returns the size of an actor path in a ping. Local paths are sent without the address. */
   private int pathBytes(String path) {
     String sent = path.startsWith(home) ? path.substring(home.length()) : path;
     return sent.getBytes(StandardCharsets.UTF_8).length;

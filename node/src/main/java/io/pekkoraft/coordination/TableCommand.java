@@ -4,8 +4,7 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command of the {@link CoordinationTable}. Each names the token that it expects the name to
- * have, and does nothing if the name has another one.
+ * A command of the {@link CoordinationTable}. Each command is a compare-and-set: it takes effect only if the name currently has the expected token.
  */
 @InternalApi
 public sealed interface TableCommand {

@@ -152,7 +152,7 @@ final class TableLayout {
     return new SessionId(name, input.readLong());
   }
 
-  /** Rejects invalid UTF-8, which would grow when encoded again and could exceed the limit. */
+  /** Reads a text and rejects invalid UTF-8. Invalid bytes decode to replacement characters, which are longer, so the text could exceed its limit when it is encoded again. */
   private static String readText(Input input, String what, int maxBytes) {
     String text = Fields.readText(input, what, maxBytes);
     if (text.indexOf(CoordinationLimits.NOT_UTF_8) >= 0) {

@@ -21,19 +21,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the protocol: it admits nodes, renews their leases, and expels them.
+ * The leader's side of the downing protocol: it admits Cluster nodes, renews their leases, and expels them.
  *
- * <p>No node is expelled while it may begin a handler, as long as clocks keep to the drift bound:
+ * <p>Each node has a <em>gate</em>, which holds back the messages of its entities and singletons when its lease has expired. As long as clocks stay within the drift bound, no node is expelled while its gate is open:
  *
  * <ul>
  *   <li>A lease ends no later than the leader's own, as in {@link
  *       io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it
- *       arrives. It is still useful, because the gate stays open for a while after the end, and all
- *       waits count from the end.
+ *       arrives. Such a lease is still useful, because the gate stays open for a while after a lease expires. The arbiter measures all its waits from that expiry.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       BarredNodes}). Until then the bar may be lifted.
- *   <li>A proposal is appended in this term or never, so a later leader sees it before it grants.
+ *   <li>A proposal is appended in this term or never, so a later leader applies it before granting any lease.
  * </ul>
  *
  * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
@@ -45,8 +44,7 @@ import org.jspecify.annotations.Nullable;
  *       therefore treat all nodes of the old epoch as crashed.
  *   <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of
  *       the old group has ended and its holder's gate has closed.
- *   <li>It then expels all nodes of the inherited roster, and only then records the roster as its
- *       own. From then on, the rules above apply.
+ *   <li>The new epoch then expels all nodes of the {@link Roster} that it inherited, and afterwards records its own number in the roster. From then on, the rules above apply.
  * </ul>
  *
  * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
@@ -92,8 +90,7 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report. Returns null if the leadership has ended, or no majority has confirmed it for
-   * too long.
+   * Answers a report. Returns null if the leadership has ended, or if its last confirmation by a majority is too old.
    *
    * @param nowNanos the clock, read after the report was received
    */
@@ -145,9 +142,7 @@ public final class Arbiter {
   }
 
   /**
-   * BarredNodes a node of another epoch, so that new nodes that joined its Cluster can down it. An
-   * unknown node is barred only after {@code heal-within}: this group may itself be obsolete, and
-   * healthy nodes report to it during their own group's elections.
+   * Bars a node of another epoch, so that any new nodes in that node's Cluster can down it. A node that was never admitted is barred only after {@code heal-within}, because this group may be the obsolete one. Healthy nodes report to an obsolete group while their own group elects a leader.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -209,19 +204,18 @@ public final class Arbiter {
     return due(nowNanos);
   }
 
-  /** Whether a cut goes on because every way to end it would cost a group its majority. */
+  /** Returns true if broken links remain unresolved because every possible choice of nodes to expel would cost a group its majority. */
   public boolean isStuckAtCut() {
     return cuts.isStuck();
   }
 
-  /** Names the broken links of a cut that has lasted too long, or is empty if there is none. */
+  /** Describes the links that have been broken for too long, or returns an empty string if there are none. */
   public String describeCut() {
     return cuts.describe();
   }
 
   /**
-   * Returns the expulsions committed under this leader since the last call. They include nodes of
-   * other Clusters, which no agent of the served Cluster announces.
+   * Returns the expulsions committed under this leader since the last call. They include expulsions from other Clusters, which no admitted node would announce.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -230,7 +224,8 @@ public final class Arbiter {
   }
 
   private boolean leads(Leadership present, long nowNanos) {
-    // Read the epoch first. A leadership ends before the epoch changes, so the two then match.
+    // Read the epoch first. A leadership ends before the epoch changes, so a leadership that is
+    // still valid below belongs to this epoch.
     long presentEpoch = port.epoch();
     if (presentEpoch == 0
         || present.isOver()
@@ -313,7 +308,8 @@ public final class Arbiter {
           .ifPresent(first -> decide(roster.admit(first.node()), nowNanos));
       return;
     }
-    // A new node cannot wait for nodes removed before it joined, so those must be expelled first.
+    // A new node does not know the nodes that were removed before it joined, so it would not wait
+    // for them to stop. It is therefore admitted only after they have been expelled.
     List<Report> sponsors =
         ofHolders(recent).stream().filter(one -> one.departed().isEmpty()).toList();
     List<ClusterNode> nodes = candidates.stream().map(Report::node).toList();
@@ -337,7 +333,7 @@ public final class Arbiter {
 
   private void barFailed(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> holders = ofHolders(recent);
-    // While all nodes use another downing provider, that provider downs their Cluster's nodes.
+    // If all nodes use another downing provider, leave the members of their Cluster to it.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
     List<ClusterNode> dead =
         evidence.dead(roster, recent, node -> canSpare(node, recent), nowNanos);
@@ -363,8 +359,7 @@ public final class Arbiter {
   }
 
   /**
-   * BarredNodes nodes outside the served Cluster. They must restart, because a node can join only
-   * once. Such a node is in a second Cluster, or its seed node failed before gossiping the join.
+   * Bars nodes that are not in the Cluster of the admitted nodes. Such a node is in a second Cluster, or its seed node failed before gossiping the join. It must restart, because a node can join only once.
    */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
     Set<ClusterNode> foreign =
@@ -425,15 +420,14 @@ public final class Arbiter {
     if (!roster.isExpelled(node) && (barred.has(node) || !isNeeded(node, nowNanos))) {
       barred.add(node, cause);
       if (!roster.isAdmitted(node)) {
-        barred.onEnded(node); // It has never had any work.
+        barred.onEnded(node); // A node that was never admitted has no work to stop.
       }
     }
   }
 
   /**
    * Returns true if the node is running and a group would lose its majority without it. Such a node
-   * is never barred or expelled. The exceptions are a node that has resigned, which ends anyway,
-   * and a node of another epoch, whose member this epoch cannot use.
+   * is never barred or expelled, with two exceptions. A node that has resigned will terminate anyway, and a node of another epoch cannot vote in this epoch.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
     Map<ClusterNode, Report> recent = tracker.recent(nowNanos);
@@ -468,7 +462,7 @@ public final class Arbiter {
     pending.putIfAbsent(command.name(), new Proposed(command, nowNanos - times.electionNanos()));
   }
 
-  /** A command is repeated until the table shows it. Its expected token makes that harmless. */
+  /** Returns the commands to propose now. A command is retried until its table entry changes; the expected token makes retries harmless. */
   private List<TableCommand> due(long nowNanos) {
     List<TableCommand> commands = new ArrayList<>();
     for (Map.Entry<String, Proposed> entry : pending.entrySet()) {

@@ -14,16 +14,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The nodes that get no more leases, and how long their expulsions have to wait.
+ * Tracks the barred nodes, which get no more leases, and decides when each may be expelled.
  *
- * <p>The short wait of {@link DowningTimes} always applies, so the safety of gated handlers depends
- * only on the clocks. A node that may be running without knowing that it is barred gets the long
- * wait, to stop its streams and other work. A node that has left gets its removal margin, unless
- * its work is known to have ended.
+ * <p>An expulsion is delayed at least by the short wait of {@link DowningTimes}, so that the node's message handlers have finished. This guarantee depends only on the clocks. If the node may be running without knowing that it is barred, the long wait applies, so that the node can also stop its streams and other work. If the node has left the Cluster, the expulsion also waits for the removal margin, unless the node's work is known to have ended.
  *
- * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group
- * needs the node later. A node that Pekko has downed gets the short wait, because no shard starts
- * until its expulsion, and each restart at the same address downs a node.
+ * <p>Only the short wait applies to a node that Pekko has downed. This case must be quick: it occurs at each restart at the same address, and no shard can start until the node is expelled.
+ *
+ * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group needs the node later.
  */
 final class BarredNodes {
   /**
@@ -39,11 +36,11 @@ final class BarredNodes {
   private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
   private final Map<ClusterNode, Long> marginEndNanos = new HashMap<>();
 
-  /** The nodes that need no margin. */
+  /** The nodes whose work is known to have ended, so that no removal margin applies. */
   private final Set<ClusterNode> ended = new HashSet<>();
 
   /**
-   * Kept across terms, because voters elect the same leader again without waiting for its lease.
+   * The latest lease granted to each node. The map is kept across terms, because voters may re-elect a leader before its old lease has expired.
    */
   private final Map<ClusterNode, Grant> grants = new HashMap<>();
 
@@ -72,7 +69,7 @@ final class BarredNodes {
     }
   }
 
-  /** The node has evidently ended, or has never had any work. */
+  /** Records that the node appears to have terminated, or has never had any work. */
   void onEnded(ClusterNode node) {
     if (has(node)) {
       withShortWait.add(node);
@@ -96,7 +93,7 @@ final class BarredNodes {
     }
   }
 
-  /** A new term begins without bars. */
+  /** Lifts all bars. Called when a new term begins. */
   void clear() {
     causes.clear();
     withShortWait.clear();
@@ -133,8 +130,7 @@ final class BarredNodes {
   }
 
   /**
-   * Records a resignation. Releases before 0.5.0 resign even when busy, some seconds after their
-   * removal, so their margin still applies.
+   * Records that a node has given up its lease for good. A node older than 0.5.0 does so a few seconds after its removal even if it is still busy, so its removal margin still applies.
    */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);

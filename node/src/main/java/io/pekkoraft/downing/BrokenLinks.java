@@ -30,8 +30,7 @@ final class BrokenLinks {
   private String description = "";
 
   /**
-   * @param longestStepNanos the most that a link ages between two calls. A longer gap means that
-   *     this process was paused or did not lead
+   * @param longestStepNanos the maximum time that one call of {@link #decide} adds to the age of a broken link. A longer gap between calls means that this process was paused or was not the leader
    */
   BrokenLinks(long healWithinNanos, long longestStepNanos) {
     this.longestStepNanos = longestStepNanos;
@@ -45,14 +44,13 @@ final class BrokenLinks {
   }
 
   /**
-   * Describes the links behind the latest decision, or returns an empty string once all have
-   * healed.
+   * Describes the broken links that caused the latest decision, or returns an empty string once all links have healed.
    */
   String describe() {
     return description;
   }
 
-  /** Whether a cut has lasted too long, and every way to end it would cost a majority. */
+  /** Returns true if links have been broken for too long, but every possible choice of nodes to expel would cost a group its majority. */
   boolean isStuck() {
     return stuck;
   }

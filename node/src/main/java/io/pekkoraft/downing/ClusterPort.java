@@ -8,12 +8,12 @@ public interface ClusterPort {
   /** Whether this node's own failure detector and remoting can reach a member. */
   boolean reaches(ClusterNode member);
 
-  /** Whether this process has a member of some group that should take part, but does not. */
+  /** Whether a Raft member in this process has failed, and so does not take part in its group. */
   default boolean hasFailedMember() {
     return false;
   }
 
-  /** The groups that have a member in this process, as far as they are known yet. */
+  /** Returns the groups that are so far known to have a member in this process. */
   default List<Majorities.Group> groups() {
     return List.of();
   }
@@ -23,12 +23,12 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Whether more messages wait behind the closed gate than the heap should hold. */
+  /** Whether too many messages are being held back in memory while this node has no lease. */
   default boolean isFull() {
     return false;
   }
 
-  /** Marks a present member as down, which may be this node. */
+  /** Marks a current Cluster member as down. The member may be this node. */
   void down(ClusterNode member);
 
   /**
@@ -56,7 +56,7 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Whether some entity has outlasted Sharding's phase of the shutdown. */
+  /** Whether an entity is still alive after the Cluster Sharding phase of the coordinated shutdown. */
   default boolean hasOverdueEntities() {
     return false;
   }

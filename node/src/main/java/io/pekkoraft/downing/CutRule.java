@@ -14,7 +14,7 @@ import java.util.Set;
  * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
  * one running node.
  *
- * <p>No leadership is transferred to decide a cut, because the cut may prevent that transfer.
+ * <p>The choice never relies on a leadership transfer, because the broken links may prevent the transfer.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search returns its best result after this many steps. */
@@ -109,8 +109,7 @@ final class CutRule {
   }
 
   /**
-   * Returns a lower bound of the remaining cost: each of a set of disjoint broken links needs one
-   * expulsion.
+   * Returns a lower bound of the remaining cost. It picks broken links that have no node in common, because each such link needs its own expulsion.
    */
   private long leastFurtherCost(BitSet chosen) {
     BitSet used = (BitSet) chosen.clone();

@@ -21,23 +21,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's side of the protocol: it holds the lease, pauses and stops the node's work without it,
- * and carries out committed expulsions. It never downs another node by its own decision.
+ * A node's side of the downing protocol. The agent renews the node's lease, and carries out committed expulsions. When the lease expires, the agent first pauses and later stops the node's entities and singletons. It never downs another node by its own decision.
  *
  * <p>A node is permanently bound to one epoch of the coordination group, taken from the local
  * member or else from the first verdict. It ignores leases and expulsions of other epochs, which
- * may have forgotten that this node was expelled. The node terminates when a successor epoch
- * answers, or when only an unrelated epoch does, so that its process restarts as a new node. {@link
- * Arbiter} has the rest of the safety argument.
+ * may have forgotten that this node was expelled. The node terminates when it gets a verdict from a successor epoch, or gets verdicts only from an unrelated epoch. Its process can then restart as a new node. {@link Arbiter} has the rest of the safety argument.
  *
- * <p>A node also terminates if it could never learn of its expulsion. This applies when it has
- * stopped on the side of a partition that the Split Brain Resolver would down, or when most
- * arbiters have quarantined it. A missing lease alone never terminates a node, because a slow
+ * <p>A node also terminates if it could never learn of its expulsion. There are two such cases: the node has stopped its work and is on the losing side of a network partition, by the Split Brain Resolver's rule; or most nodes with an arbiter have quarantined it. A missing lease alone never terminates a node, because a slow
  * election would then terminate all nodes.
  *
- * <p>Pekko removes a node that shuts down when the phases time out, whether its work has ended or
- * not. So a node reports its resignation only if its entities and singletons have ended in time.
- * Otherwise the others wait for evidence of its end, or for the removal margin.
+ * <p>If the phases of a coordinated shutdown time out, Pekko removes the node even though its work may still be running. So a node reports that it has given up its lease only if its entities and singletons have stopped in time. Otherwise the other nodes wait until the node appears to be dead, or until the removal margin has passed.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -68,7 +61,7 @@ public final class NodeAgent {
   /** The end of the removal margin of each departed node that has left without being downed. */
   private final Map<ClusterNode, Long> marginEndNanos = new LinkedHashMap<>();
 
-  /** The departed nodes whose handoff is complete. A later leader may never hear from them. */
+  /** The departed nodes whose handoff is complete. They are remembered here because a later leader may never get their reports. */
   private final Set<ClusterNode> handedOff = new HashSet<>();
 
   /** True if a shutdown stopped entities by force, so their futures may still be running. */
@@ -76,12 +69,11 @@ public final class NodeAgent {
 
   private boolean hasAbortedSingletons;
 
-  /** The end of the latest lease that arrived in time to open the gate. */
+  /** The end of the latest lease that arrived early enough to let handlers run. */
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late. No arbiter's long wait begins
-   * earlier.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter's long wait never begins before this time.
    */
   private long grantedNanos;
 
@@ -108,8 +100,7 @@ public final class NodeAgent {
   private long tickedNanos;
 
   /**
-   * A clock that stops during freezes and outages, so that they do not count as another node's
-   * unreachability.
+   * The clock that measures how long other nodes have been unreachable. It stops while this process is frozen or has no lease.
    */
   private long runningNanos;
 
@@ -174,7 +165,7 @@ public final class NodeAgent {
     return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
   }
 
-  /** Whether the node's shutdown has not let all its entities and singletons finish. */
+  /** Whether the node's shutdown has stopped any entity or singleton by force. */
   public boolean hasAbortedWork() {
     return hasAbortedEntities || hasAbortedSingletons;
   }
@@ -200,7 +191,7 @@ public final class NodeAgent {
     return epoch;
   }
 
-  /** Whether the log has recorded the end of this node. */
+  /** Whether this node has learned of its own expulsion. */
   public boolean isExpelled() {
     return expelled.contains(self);
   }
@@ -342,8 +333,7 @@ public final class NodeAgent {
   }
 
   /**
-   * A long pause counts as lacking a lease, because the arbiter may resolve a cut before the node
-   * stops.
+   * Returns true if the node has been paused for half of {@code heal-within}. The node then reports that it lacks a lease, so that the arbiter prefers it when choosing nodes to expel for broken links.
    */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
@@ -397,7 +387,7 @@ public final class NodeAgent {
   }
 
   /**
-   * Extends the lease. The gate stays open somewhat longer, which every arbiter's wait allows for.
+   * Extends the lease. Handlers may begin for a short time after the lease ends; the arbiter's wait includes that time.
    */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {

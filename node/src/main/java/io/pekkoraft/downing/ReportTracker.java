@@ -10,12 +10,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The latest report of each node, and the rule for when a node counts as silent. Safety does not
- * depend on this rule: it only keeps the arbiter from giving up on a node too early.
+ * Keeps the latest report of each node, and decides when a node counts as silent. Safety does not depend on this decision, which only keeps the arbiter from expelling a node needlessly.
  *
- * <p>The reports preserve the duration of a node's silence across elections. Otherwise frequent
- * leader changes could keep a dead node from being expelled. A node that has never reported stays
- * while Pekko reaches it, because it may still be opening a large data directory.
+ * <p>The timeouts here restart at each election. The reports therefore also list the nodes that have long been unreachable, so that frequent elections cannot keep a dead node from being expelled. A node that has never reported is not expelled while Pekko can reach it, because it may still be opening a large data directory.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}
@@ -27,15 +24,16 @@ final class ReportTracker {
   private boolean hasHeardAdmitted;
 
   /**
-   * True if an admitted node reports a pause so long that a working leader would have expelled it.
+   * True if an admitted node has reported an outage: it lacked a lease for so long that a working leader would have expelled it.
    */
   private boolean hadOutage;
 
   private long lastReportNanos;
 
-  /** When the arbiter last stopped being isolated, and the nodes that were admitted then. */
+  /** The time at which reports last resumed after a period without any. */
   private long isolationEndNanos;
 
+  /** The nodes that were admitted when reports last resumed. */
   private Set<ClusterNode> isolatedFrom = Set.of();
 
   ReportTracker(DowningTimes times) {

@@ -16,12 +16,9 @@ import java.util.stream.Stream;
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
  * form the Cluster that the coordination group serves.
  *
- * <p>Each node is stored as an ordinary table entry. No session holds or offers its name, so a
- * member without downing support leaves the entry unchanged. One more such entry records the epoch
- * of the roster.
+ * <p>Each node is stored as an ordinary table entry. No session holds or offers the entry's name, so a leader without downing support leaves the entry unchanged. An additional entry records the epoch of the roster.
  *
- * <p>Pekko gives a Cluster no identity, so a node is admitted when an admitted node has it as a
- * member.
+ * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node lists it as a Cluster member.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";
@@ -48,12 +45,12 @@ public final class Roster {
     }
   }
 
-  /** The oldest comes first. */
+  /** Returns the admitted nodes, oldest first. */
   public List<ClusterNode> admitted() {
     return List.copyOf(admitted.values());
   }
 
-  /** The oldest comes first. */
+  /** Returns the expulsions, oldest first. */
   public List<Expulsion> expulsions() {
     return List.copyOf(expelled.values());
   }

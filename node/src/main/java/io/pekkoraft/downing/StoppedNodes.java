@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the nodes that stay stopped although they are granted leases, because the verdicts are lost
+ * Finds the nodes whose work stays stopped although the arbiter grants them leases. This happens when the arbiter's replies are lost
  * or arrive too late. Pekko may consider such a node healthy, and would not move its shards.
  */
 final class StoppedNodes {
@@ -30,7 +30,7 @@ final class StoppedNodes {
     List<ClusterNode> stopped =
         holders.stream().filter(Report::lacksLease).map(Report::node).toList();
     if (2 * stopped.size() >= holders.size()) {
-      clear(); // The leader itself may be the slow one.
+      clear(); // With so many nodes affected, the fault may be the leader's.
       return List.of();
     }
     // Missing reports do not reset a node's timer, because a bad link loses reports too.

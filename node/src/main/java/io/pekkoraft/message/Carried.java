@@ -4,9 +4,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A message between processes, which may be large. Such messages are lost while the receiver is
- * down. That is normal, so they are not logged as dead letters, where they would hide the
- * application's own.
+ * A message between processes, possibly a large one. Such messages are normally lost while the receiver is down. They are therefore not logged as dead letters, which would bury the application's dead letters.
  */
 @InternalApi
 public interface Carried extends DeadLetterSuppression {

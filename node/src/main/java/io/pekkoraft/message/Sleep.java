@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
  * waiting for them. The message has no reply, and does not extend the leader's lease.
  *
  * @param sentNanos the send time on the leader's clock
- * @param absent the unreachable members, without which the group goes to sleep
+ * @param absent the members that are unreachable when the group goes to sleep
  */
 @InternalApi
 public record Sleep(long term, long sentNanos, List<NodeId> absent)

@@ -5,8 +5,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks any member for a part of a snapshot, and to keep that snapshot and the log after it during
- * the transfer.
+ * Asks a member for a part of a snapshot. While the transfer lasts, the receiver also keeps that snapshot and the log entries after it.
  *
  * @param index the index that the snapshot must cover
  * @param snapshot the snapshot as its owner describes it, or null for any suitable snapshot

@@ -34,7 +34,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  /** This message only wakes the member, which has already happened (see {@link Sleeping}). */
+  /** Does nothing. The only purpose of this message is to wake the member, and {@link Sleeping} has already done that. */
   @Override
   public Role onContactChanged(NodeCommand.ContactChanged changed) {
     return role;
@@ -105,7 +105,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   }
 
   /**
-   * The member can vote and replicate without its state machine, so only a fatal error fails it.
+   * Fails the member only if the error is fatal, because a member can still vote and replicate without its state machine.
    */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {

@@ -174,7 +174,8 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() > 0) {
       state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
-    // Commit all or nothing: a missing entry could be an order to skip an earlier command.
+    // Commit only if this log reaches the leader's commit index. A missing entry could be an order
+    // to skip an earlier command, which must then not be applied.
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }
@@ -286,8 +287,7 @@ public final class Follower extends Role {
   }
 
   /**
-   * Wakes the leader, which may be asleep without this follower having received its {@code Sleep}
-   * message. A pre-vote request has the same effect.
+   * Wakes the leader, in case it is asleep and its {@code Sleep} message was lost. A pre-vote request would wake it too.
    */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());

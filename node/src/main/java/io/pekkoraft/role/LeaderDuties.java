@@ -57,8 +57,7 @@ final class LeaderDuties {
   }
 
   /**
-   * Advances a new group's version upgrade between heartbeats too, because its first commands are
-   * waiting for the upgrade.
+   * Proposes the upgrade of a new group's state machine version. This also runs between heartbeats, because the group's first commands wait for the upgrade.
    */
   void prepareNewGroup() {
     if (parts.first.arePending()) {
@@ -104,8 +103,7 @@ final class LeaderDuties {
   }
 
   /**
-   * Decides between duplicate processes, once this leader has had time to learn of an earlier
-   * leader's decision.
+   * Chooses which of two processes with the same id must stop. A new leader first waits long enough to learn whether an earlier leader has already chosen.
    */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Decides when a {@link Leader} puts its group to sleep, and for how long. It does so only when no
- * member needs heartbeats for anything, and when the transport would report the loss of each one.
+ * member needs heartbeats, and the transport would report the crash of any member's process.
  * See {@link Sleeping}.
  */
 final class LeaderSleep {
@@ -39,7 +39,7 @@ final class LeaderSleep {
   }
 
   /**
-   * Called when a heartbeat is due, and puts the group to sleep instead if it may.
+   * Called when a heartbeat is due. If the group is idle, this method puts it to sleep, and no heartbeat is sent.
    *
    * @return for how long the leader sleeps; 0 if it stays awake
    */
@@ -58,7 +58,7 @@ final class LeaderSleep {
       return 0;
     }
     if (!hasSentLastHeartbeat) {
-      // The followers need one more heartbeat after their replies to know that they are up to date.
+      // Send one more heartbeat, from which the followers learn that their state is up to date.
       hasSentLastHeartbeat = true;
       askedSinceNanos = now;
       return 0;

@@ -28,8 +28,7 @@ public interface NodeObserver {
   default void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {}
 
   /**
-   * Called when the member learns of a leader. It is called again if the member hears from the same
-   * leader after it had looked for another one.
+   * Called when the member learns of a leader. It is called again if the member starts a pre-vote and then hears from the same leader.
    */
   default void leaderKnown(NodeId leader, long term) {}
 
@@ -63,14 +62,12 @@ public interface NodeObserver {
   default void snapshotMoved(SnapshotWay way, long bytes, long nanos) {}
 
   /**
-   * Called when this member begins to fetch a snapshot from another member, or continues to after a
-   * restart.
+   * Called when this member begins to fetch a snapshot from another member, or resumes the fetch after a restart.
    */
   default void fetches(SnapshotDescriptor snapshot, NodeId from) {}
 
   /**
-   * Called when an earlier attempt has left {@code storedBytes} of the snapshot that this member
-   * {@link #fetches} on its disk.
+   * Called when this member {@link #fetches} a snapshot and already has {@code storedBytes} of it on disk from an earlier attempt.
    */
   default void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {}
 
@@ -93,7 +90,7 @@ public interface NodeObserver {
   default void autopilot(AutopilotRule.Decision decision) {}
 
   /**
-   * Reports behaviour that no correct member shows, or a snapshot that cannot be written. The
+   * Reports a protocol violation by a member, or a failure to write a snapshot. The
    * member continues, unless it also calls {@link #failed}.
    */
   default void alarm(String what) {}
@@ -115,8 +112,7 @@ public interface NodeObserver {
   /**
    * Called right after the member has fallen asleep.
    *
-   * @param absent the members that can come or go without waking this one, because the leader or
-   *     this member has no connection to their processes; usually none
+   * @param absent the members to which the leader or this member has no connection; usually none. This member may not wake when they stop or return
    */
   default void fellAsleep(List<NodeId> absent) {}
 
@@ -134,7 +130,7 @@ public interface NodeObserver {
    * Called when a command had a different result on another member, which means that one of the two
    * state machines is not deterministic. Both members report it.
    *
-   * @param index the first such command, as far as both members remember
+   * @param index the index of the first such command among the results that both members still keep
    */
   default void resultsDiffer(long index, NodeId other) {}
 

@@ -324,7 +324,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Continues a lengthened round, or returns false if the round is over. Resends the request to
+   * Handles a timeout within an election round, which can last several timeouts (see {@code ElectionRounds}). Returns false if the round is over. Otherwise resends the request to
    * peers that have not replied, because it may have been lost or they may have restarted.
    *
    * @param request null if this round sends no requests

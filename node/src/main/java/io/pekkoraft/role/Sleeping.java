@@ -75,8 +75,7 @@ final class Sleeping {
   }
 
   /**
-   * If a round trip takes longer than the heartbeat interval, some replies are always under way
-   * when the leader falls asleep. Their senders get the order to sleep afterwards.
+   * Returns whether the command is a heartbeat reply that was in flight when the leader fell asleep. Such replies are normal on slow links. They need not wake the leader, because their senders will still receive the request to sleep.
    */
   private boolean isLateReply(NodeCommand command) {
     return command instanceof Envelope envelope

@@ -6,7 +6,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when a member takes a snapshot before the log reaches its size limit, and what it keeps.
+ * The settings for periodic snapshots, and for how many snapshots and how much log a member keeps. A member also takes a snapshot whenever its log reaches the size limit.
  * {@code reference.conf} explains each value under {@code pekko-raft.snapshots}.
  *
  * @param everyEntries the number of entries after which a snapshot is taken, or null for never

@@ -124,8 +124,7 @@ public final class Subsystems {
   }
 
   /**
-   * Returns whether a check may still raise or clear a problem with the state. The member must stay
-   * awake for that check.
+   * Returns whether a check of the state machine's health is pending. The member must stay awake until that check has run.
    */
   boolean awaitsStateCheck() {
     return ports.awaitsStateCheck() || compaction.budget().isUnwritable();

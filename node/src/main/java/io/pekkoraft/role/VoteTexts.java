@@ -28,7 +28,7 @@ public final class VoteTexts {
         .formatted(voter, preVote ? "would not vote" : "did not vote", candidate, why);
   }
 
-  /** Returns each refusal after a semicolon, to be appended to a reason. */
+  /** Returns the refusals as text for appending to a sentence, each preceded by a semicolon. */
   static String refusals(Map<NodeId, VoteVerdict> refused, NodeId candidate, boolean preVote) {
     return refused.entrySet().stream()
         .map(one -> "; " + refusal(one.getKey(), candidate, preVote, one.getValue()))

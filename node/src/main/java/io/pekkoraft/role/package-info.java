@@ -9,7 +9,7 @@
  * io.pekkoraft.role.context.NodePorts}. So the same code runs in production and on virtual time in
  * simulations.
  *
- * <p>Each package below this one uses only those after it in this list: {@code membership}, {@code
+ * <p>Each subpackage depends only on those after it in this list: {@code membership}, {@code
  * read}, {@code leadership}, {@code replication}, {@code snapshot}, {@code apply}, {@code request},
  * {@code identity}, {@code context}.
  */

@@ -16,11 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which automatic change a leader makes next. Replacing or removing a lost member takes
  * priority over transferring the leadership to a preferred member.
  *
- * <p>A replaced voter becomes a learner. If it returns, it is the next standby, whereas a removed
- * member would need an operator.
+ * <p>A replaced voter is demoted to a learner rather than removed. If it returns, it can replace the next lost voter without the help of an operator.
  *
- * <p>A preferred leader has no advantage in elections, which would otherwise wait for it even when
- * it has failed.
+ * <p>A preferred member gets the leadership only by a transfer. Favouring it in elections would delay them whenever that member is down.
  */
 @InternalApi
 public final class AutopilotRule {
@@ -48,7 +46,7 @@ public final class AutopilotRule {
 
   /** The autopilot's next action, or the reason why it cannot act. */
   public sealed interface Decision {
-    /** Returns an explanation for operators, which stays the same while the situation does. */
+    /** Returns an explanation for operators. The text changes only when the situation changes. */
     String reason();
   }
 
@@ -92,10 +90,7 @@ public final class AutopilotRule {
   }
 
   /**
-   * Returns whether a voter that has lost its data must become a voter again unconditionally.
-   * Otherwise it rejoins like a new member, and becomes a standby if there are enough voters. That
-   * would shrink a group that has more voters than the configured number, so in such a group it
-   * keeps its vote.
+   * Returns whether a voter that has lost its data is readmitted directly as a voter. If not, it rejoins like a new member, and becomes a standby if there are enough voters. It keeps its vote if automatic replacement is off. It also keeps its vote if the group has more voters than configured, because the group would otherwise shrink.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)

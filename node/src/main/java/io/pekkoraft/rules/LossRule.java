@@ -11,10 +11,7 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides whether a member's disk is behind its earlier acknowledgements, as with an old copy of
- * the data directory. Both are described by a term and an index, and the term is compared first.
- * That is because a leader never removes entries that the member has acknowledged to it, but the
- * leader of a later term may do so.
+ * Decides whether a member's disk lacks data that the member has acknowledged earlier, as happens with an old copy of the data directory. The disk and the acknowledgement are each described by a term and an index, and the terms are compared first. A shorter log in a later term is no loss, because a later leader may have truncated the acknowledged entries.
  */
 @InternalApi
 public final class LossRule {
@@ -56,7 +53,7 @@ public final class LossRule {
         | (bootId & ((1L << BOOT_ID_BITS) - 1));
   }
 
-  /** Compares only the counts, so two starts from copies of one disk are unordered. */
+  /** Returns whether the first start is later than the other. Only the counts are compared, so two starts from copies of one disk are unordered. */
   public static boolean isLater(long start, long other) {
     return (start >>> BOOT_ID_BITS) > (other >>> BOOT_ID_BITS);
   }

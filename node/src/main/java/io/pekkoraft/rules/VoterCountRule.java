@@ -15,16 +15,11 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
- * standby is promoted, or, with {@link AutopilotSettings#demoteExtraVoters}, a voter becomes a
- * standby.
+ * Adjusts the number of voters towards {@link AutopilotSettings#voters}, one member at a time. If there are too few voters, a standby (a learner that may be promoted) becomes a voter. If there are too many and {@link AutopilotSettings#demoteExtraVoters} is set, a voter becomes a standby.
  *
- * <p>The number must have been wrong for {@link AutopilotSettings#replaceAfter} first. It is wrong
- * for a while whenever a member is readmitted or an operator replaces one, and those changes end at
- * the right number by themselves.
+ * <p>The rule acts only after the number has been wrong for {@link AutopilotSettings#replaceAfter}. The number is briefly wrong whenever a member is readmitted or replaced, and those changes correct it without help.
  *
- * <p>Extra voters are not demoted by default, because that would shrink a group of five whose
- * setting is still 3.
+ * <p>Demotion is off by default, because it would shrink a group of five voters that still has the default setting of three.
  */
 @InternalApi
 public final class VoterCountRule {
@@ -72,9 +67,7 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the standby that has been stable for longest. A witness is not promoted while a full
-   * standby exists, even one that is not ready, because that may be a voter that is rejoining after
-   * a lost disk. A full standby is ignored once it has been silent for {@code after}.
+   * Returns the standby that has been stable for longest. A witness is not promoted while any other kind of standby exists. That holds even if the other standby is not ready yet, because it may be a former voter that is catching up after losing its disk. A standby is ignored once it has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,

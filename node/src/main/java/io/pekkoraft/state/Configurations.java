@@ -79,9 +79,7 @@ final class Configurations {
   }
 
   /**
-   * Adopts the configuration of a snapshot that replaces the log. The position of its entry is
-   * unknown, so the snapshot's position is used, except for the initial configuration. An equal
-   * entry in the old log proves nothing, because it may never have been committed.
+   * Adopts the configuration of a snapshot that replaces the log. The snapshot does not say at which entry that configuration was appended, so the snapshot's own position is recorded. Only the initial configuration keeps its position. The position of an equal configuration in the old log cannot be used, because that entry may never have been committed.
    */
   void installed(LogPosition last, Configuration configuration) {
     At newest = last();

@@ -131,8 +131,7 @@ final class LogPage {
   }
 
   /**
-   * Must be called in ascending order, because a packed page frees all payloads with its last
-   * entry.
+   * Drops an entry's payload from memory. Calls must be in ascending order, because a packed page frees all payloads at once when its last entry is unloaded.
    */
   void unload(int place) {
     if (packed == null) {

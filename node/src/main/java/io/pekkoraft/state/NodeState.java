@@ -114,8 +114,7 @@ public final class NodeState {
 
   /**
    * Returns whether a member may stand for election. A voter may, and so may a voter that an
-   * uncommitted configuration has removed. The latter may be the only member with that entry, and
-   * be needed until it is committed (thesis 4.2.2).
+   * uncommitted configuration has removed. Such a voter may be the only member that has the new configuration, and may have to lead until it is committed (thesis 4.2.2).
    */
   public boolean mayStand(NodeId self, long incarnation) {
     Configuration before =

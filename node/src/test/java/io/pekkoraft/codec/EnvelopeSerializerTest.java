@@ -145,7 +145,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void another_version_is_refused_with_the_supported_range() {
+  void the_error_for_an_unsupported_version_names_the_supported_one() {
     byte[] frame = serializer.toBinary(new Envelope(HEADER, new PeerMessage.OtherLife(1)));
     frame[1] = 4;
 
@@ -258,7 +258,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void a_resignation_has_the_bytes_of_a_refused_read_with_the_round_zero() {
+  void a_resignation_is_encoded_as_a_read_index_reply_with_round_zero() {
     Envelope resignation = new Envelope(HEADER, new Resignation(8));
     byte[] released =
         serializer.toBinary(new Envelope(HEADER, new PeerMessage.ReadIndexReply(8, 0, 0)));

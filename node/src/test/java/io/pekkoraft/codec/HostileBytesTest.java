@@ -204,7 +204,7 @@ class HostileBytesTest {
               .isIn(-1, length - Frame.PROLOGUE_BYTES);
         }
       }
-      // A heartbeat has gained the leader's durable index, and then the shared index.
+      // Two optional fields were added to heartbeats: the durable index and the shared index.
       int added = envelope.message() instanceof Heartbeat ? 2 : 1;
       assertThat(older).as("fields that were added at the end").isLessThanOrEqualTo(added);
     }

@@ -58,7 +58,7 @@ class OverArteryTest {
   }
 
   @Test
-  void messages_arrive_and_hostile_bytes_between_them_do_not() throws IOException {
+  void valid_messages_still_arrive_after_malformed_ones_are_dropped() throws IOException {
     ActorSystem receiving = ActorSystem.create("receiving", config(""));
     ActorSystem sending =
         ActorSystem.create(

@@ -42,7 +42,7 @@ class SerializationCheckTest {
   }
 
   @Test
-  void a_type_on_java_serialization_is_refused() {
+  void a_type_that_is_bound_to_java_serialization_is_refused() {
     ActorSystem started =
         start(
             """

@@ -158,7 +158,7 @@ class AssignmentTest {
     a.acquire("l", "one", nanos(TTL), nanos(world.now));
     world.meet(a);
     b.acquire("l", "two", nanos(TTL), nanos(world.now));
-    world.meet(b); // it is being decided: no answer yet
+    world.meet(b); // The first request is not committed yet, so this one stays pending.
     world.commit();
     assertThat(world.meet(a)).containsExactly(new Granted("l", "one", 101));
     world.elapse(1);
@@ -211,7 +211,7 @@ class AssignmentTest {
     world.meet(a);
     assertThat(a.isGone("l", since)).isFalse();
     world.commit();
-    assertThat(world.run(200, a)).isEmpty(); // it is given back at once
+    assertThat(world.run(200, a)).isEmpty(); // The unwanted grant is released at once.
     assertThat(a.isGone("l", since)).isTrue();
     assertThat(world.holder("l")).isNull();
   }
@@ -237,7 +237,7 @@ class AssignmentTest {
         .containsExactly(new Located("x", new Instance("x", 101, "path")));
     world.grants = new Grants(SETTINGS, world.table::view, 0);
     world.lead(8);
-    assertThat(world.run(100, b)).isEmpty(); // a has not attached yet
+    assertThat(world.run(100, b)).isEmpty(); // Session a has not pinged the new leader yet.
     assertThat(world.run(1_000, a, b)).isEmpty();
     assertThat(world.run(1_000, b)).containsExactly(new Located("x", new Instance("x", 101, "")));
   }

@@ -24,7 +24,7 @@ class GrantsTest {
   private final Holding a = session("a");
   private final Holding b = session("b");
 
-  /** {@code a} holds x, {@code b} would host it too. */
+  /** Both sessions offer the name x, and session {@code a} gets it. */
   @BeforeEach
   void a_holds_x() {
     world.lead(7);
@@ -53,7 +53,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_silent_holder_keeps_a_chained_name_for_an_election_timeout_and_the_grace() {
+  void a_silent_holder_loses_its_name_after_an_election_timeout_plus_the_grace_period() {
     assertThat(untilProposed()).isEqualTo(ELECTION_TIMEOUT + GRACE);
     assertThat(world.proposed)
         .extracting(TableProposal::term, TableProposal::command)

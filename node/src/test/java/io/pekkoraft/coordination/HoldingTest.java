@@ -104,7 +104,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_second_restore_of_one_backup_is_noticed_though_its_terms_are_the_same() {
+  void a_second_restore_of_the_same_backup_is_detected_although_the_term_is_unchanged() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, RECOVERED, firstCounterOfRestoreAt(100), 1_000, X);
@@ -136,7 +136,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_recovered_group_does_not_bring_back_a_lost_grant_and_a_valid_lease_goes_on() {
+  void after_a_recovery_a_lost_grant_stays_lost_and_a_valid_lease_stays_valid() {
     holding.offer("x");
     holding.acquire("l", "me", nanos(2_000), nanos(1_000));
     ping(1_000);
@@ -328,7 +328,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_watcher_follows_a_group_that_was_formed_again_and_whose_tokens_are_lower() {
+  void a_watcher_accepts_lower_tokens_after_the_group_is_formed_again() {
     holding.watch("w");
     ping(1_000);
     locatedInTerm(5, 1, new Instance("w", 9, "p"));

@@ -32,7 +32,7 @@ class CutRuleTest {
   }
 
   @Test
-  void the_choice_is_as_small_as_the_best_of_all_subsets() {
+  void the_rule_expels_as_few_nodes_as_an_exhaustive_search() {
     SplittableRandom random = new SplittableRandom(1);
     for (int round = 0; round < 200; round++) {
       List<Link> broken =
@@ -61,7 +61,7 @@ class CutRuleTest {
   }
 
   @Test
-  void fifty_nodes_in_two_parts_lose_no_more_than_the_smaller_part() {
+  void a_split_of_fifty_nodes_expels_at_most_as_many_nodes_as_the_smaller_side_has() {
     SplittableRandom random = new SplittableRandom(2);
     for (int round = 0; round < 20; round++) {
       List<Link> broken =

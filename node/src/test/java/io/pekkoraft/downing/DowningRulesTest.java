@@ -128,7 +128,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void voters_that_all_restarted_into_a_second_cluster_are_not_expelled_in_turns() {
+  void voters_are_not_expelled_when_all_of_them_have_restarted_into_a_second_cluster() {
     DowningWorld split = new DowningWorld();
     Node survivor = split.cluster("s").get(0);
     List<Node> second = split.cluster("a", "b", "c", "x");
@@ -208,7 +208,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void an_old_decision_does_not_down_the_next_node_at_the_address() {
+  void an_expulsion_does_not_down_a_new_node_at_the_same_address() {
     d.silent = true;
     a.agent.onRemoved(d.id);
     a.agent.onMember(new ClusterNode("d", 99));
@@ -256,7 +256,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void the_coordinator_of_singletons_leaves_the_entries_of_nodes_alone() {
+  void the_singleton_coordinator_does_not_change_the_table_entries_of_nodes() {
     d.silent = true;
     Grants grants =
         new Grants(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("sweep")
 class DowningSearchTest {
-  /** The first leader, the next one, and the node without a member. */
+  /** The nodes that can suffer the fault: the first leader, the next leader, and the node without a Raft member. */
   private static final List<Integer> VICTIMS = List.of(0, 1, 3);
 
   private static final List<Boolean> BOTH = List.of(false, true);
@@ -30,8 +30,7 @@ class DowningSearchTest {
   private static final int[] MILLIS = {1000, 1900, 22_000, 30_000, 40_000, 60_000};
 
   /**
-   * Returns schedules of leader changes: at the start of the fault, or just before the short wait
-   * or the pause ends.
+   * Returns the schedules of leader changes. A change happens at the start of the fault, just before the arbiter's short wait ends, or just before a paused node stops its work.
    */
   private static List<List<Change>> changes() {
     List<List<Change>> all = new ArrayList<>(List.of(List.of()));
@@ -96,7 +95,7 @@ class DowningSearchTest {
   }
 
   @Test
-  void a_shutdown_that_a_singleton_outlasts() {
+  void a_shutdown_while_a_singleton_keeps_running() {
     search(Set.of(), Kind.LEAVE, List.of(true), 6000);
     searchNew(Kind.LEAVE, 27_000);
     for (int older : VICTIMS) {

@@ -28,7 +28,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_node_whose_leases_arrive_after_their_end_is_expelled() {
+  void a_node_is_expelled_if_its_leases_expire_before_they_arrive() {
     delayVerdictsForTenMinutes(1250);
     assertThat(d.agent.state()).isIn(State.STOPPED, State.ENDED);
     assertThat(world.expulsions()).containsExactly("d SILENT");
@@ -54,7 +54,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_short_cut_from_voters_outside_the_cluster_ends_no_node() {
+  void no_node_terminates_when_the_cluster_briefly_loses_contact_with_external_voters() {
     DowningWorld apart = new DowningWorld();
     List<Node> nodes = apart.cluster("x", "y", "z");
     apart.elapse(60_000);
@@ -93,7 +93,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_node_that_gets_leases_again_in_time_stays() {
+  void a_node_is_not_expelled_if_its_renewals_resume_in_time() {
     for (int i = 0; i < 2; i++) {
       d.losesVerdicts = true;
       world.elapse(10_500);
@@ -127,7 +127,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_stopped_node_that_a_group_needs_stays() {
+  void a_stopped_node_is_not_expelled_if_a_group_needs_its_vote() {
     all.subList(1, 3).forEach(node -> node.losesVerdicts = true);
     world.elapse(60_000);
     assertThat(world.expulsions()).containsExactly("b SILENT");

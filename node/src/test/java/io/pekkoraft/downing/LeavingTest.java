@@ -7,7 +7,7 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests when other nodes may take over from a node that shuts down, with the default settings. */
+/** Tests when other nodes may take over from a node that shuts down. The settings are the defaults, so a node that is still busy gets a removal margin of 20 s. */
 class LeavingTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d");
@@ -50,7 +50,7 @@ class LeavingTest {
   }
 
   @Test
-  void the_end_of_the_process_ends_the_margin() {
+  void the_removal_margin_ends_early_when_the_process_exits() {
     d.hasSingletons = true;
     leave();
     world.elapse(5000);
@@ -60,7 +60,7 @@ class LeavingTest {
   }
 
   @Test
-  void the_late_resignation_of_an_earlier_release_does_not_end_the_margin() {
+  void the_removal_margin_continues_when_a_node_of_an_earlier_release_resigns_late() {
     d.isOlder = true;
     d.isStopping = true;
     leave();
@@ -106,7 +106,7 @@ class LeavingTest {
   }
 
   @Test
-  void shards_wait_for_overdue_entities_even_before_their_node_learns_of_the_removal() {
+  void new_shards_wait_for_the_overdue_entities_of_a_leaving_node_even_before_its_removal() {
     d.hasEntities = true;
     d.isShuttingDown = true;
     world.elapse(100);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No node is expelled while a group needs its running member. The voters are a, b and c. */
+/** Tests that a running node is not expelled if a group would lose its majority without it. The voters are a, b and c. */
 @Tag("slow")
 class NeededNodesTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -53,7 +53,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_bar_is_lifted_if_the_node_becomes_needed_before_its_expulsion() {
+  void a_pending_expulsion_is_cancelled_if_the_node_becomes_needed() {
     a.cutFrom.add(b.id);
     b.isStopping = true;
     world.elapse(21_000);

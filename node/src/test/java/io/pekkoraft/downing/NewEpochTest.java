@@ -27,7 +27,7 @@ class NewEpochTest {
     world.restore(new DowningWorld().backup());
   }
 
-  /** A leader of another epoch grants a lease, and says that e is expelled. */
+  /** Delivers a verdict from a leftover leader, which belongs to an unrelated, obsolete epoch. The verdict grants a lease, and says that node e is expelled. */
   private void answerFromLeftover(Node node) {
     answerFrom(99, node);
   }
@@ -73,7 +73,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_new_epoch_grants_nothing_until_nodes_that_it_does_not_know_have_stopped()
+  void a_new_epoch_grants_no_lease_until_the_old_nodes_have_had_time_to_stop()
       throws IOException {
     old.forEach(node -> node.silent = true);
     formAgain();
@@ -125,8 +125,8 @@ class NewEpochTest {
   }
 
   @Test
-  void a_node_that_has_joined_the_old_cluster_downs_its_members() throws IOException {
-    old.forEach(node -> node.memberEpoch = world.epoch); // So none ends by itself.
+  void a_new_node_downs_the_old_nodes_after_it_joins_their_cluster() throws IOException {
+    old.forEach(node -> node.memberEpoch = world.epoch); // Keeps them from terminating.
     formAgain();
     Node fresh = world.cluster("x").get(0);
     old.forEach(node -> fresh.agent.onMember(node.id));
@@ -136,7 +136,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_leftover_leader_neither_serves_nor_ends_a_node_during_an_election() {
+  void a_node_ignores_a_leftover_leader_while_its_own_group_holds_an_election() {
     world.hasMajority = false;
     world.elapse(1300);
     answerFromLeftover(d);
@@ -183,7 +183,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_process_with_a_member_takes_no_first_lease_from_another_epoch() {
+  void a_new_node_refuses_a_lease_if_its_local_member_has_another_epoch() {
     world.hasMajority = false;
     world.elapse(500);
     Node fresh = world.cluster("b").get(0);
@@ -213,7 +213,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_node_that_has_heard_of_a_successor_takes_no_further_lease_from_its_own_epoch() {
+  void a_node_accepts_no_more_leases_once_it_learns_that_its_epoch_was_replaced() {
     a.memberEpoch = world.epoch;
 
     answerFrom(world.epoch + RECOVERY, a);

@@ -61,7 +61,7 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void a_partial_cut_of_a_node_of_0_3_0_ends_no_later_than_under_the_resolver() {
+  void a_broken_link_to_a_0_3_0_node_is_resolved_as_fast_as_by_the_split_brain_resolver() {
     e.isOlder = true;
     d.cutFrom.add(e.id);
     world.elapse(41_000);

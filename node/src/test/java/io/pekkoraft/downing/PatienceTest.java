@@ -70,7 +70,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_node_gives_up_early_when_its_heap_would_fill_or_it_shuts_down() {
+  void a_paused_node_stops_early_if_its_mailboxes_are_full_or_it_is_shutting_down() {
     world.hasMajority = false;
     world.elapse(1300);
     d.isFull = true;
@@ -94,14 +94,14 @@ class PatienceTest {
   }
 
   @Test
-  void refusals_do_not_count_against_a_node_that_reports() {
+  void refused_connections_do_not_expel_a_node_that_still_reports() {
     d.sign = Sign.REFUSES;
     world.elapse(60_000);
     assertThat(all).allMatch(Node::runs);
   }
 
   @Test
-  void refusals_do_not_expel_most_nodes_at_once() {
+  void refused_connections_do_not_expel_most_nodes_at_once() {
     for (Node node : all.subList(2, 5)) {
       node.silent = true;
       node.sign = Sign.REFUSES;
@@ -122,7 +122,7 @@ class PatienceTest {
   }
 
   @Test
-  void the_smaller_side_of_a_cut_ends_when_its_work_has_stopped() {
+  void the_smaller_side_of_a_partition_terminates_once_its_work_has_stopped() {
     cutOff(List.of(d, e), all);
     e.isStopping = true;
     world.elapse(25_300);
@@ -169,7 +169,7 @@ class PatienceTest {
   }
 
   @Test
-  void quarantines_end_no_node_that_can_still_get_a_lease() {
+  void a_quarantined_node_does_not_terminate_if_it_can_still_get_a_lease() {
     Node b = all.get(1);
     Set<String> voters = Set.of("a", "b", "c");
     List.of(a, b).forEach(by -> d.agent.onQuarantinedBy(by.id));

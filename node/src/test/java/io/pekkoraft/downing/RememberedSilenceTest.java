@@ -72,12 +72,12 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_cut_that_healed_under_another_leader_does_not_add_to_the_age_of_a_new_cut() {
+  void the_timer_of_a_cut_restarts_if_the_link_healed_under_another_leader() {
     List<Node> all = world.cluster("a", "b", "c", "d", "e");
     cut(all.get(3), all.get(4));
     world.elapse(12_000);
     world.hasMajority = false; // Simulates a period in which another member leads.
-    world.elapse(500); // Its lease ends.
+    world.elapse(500); // The first leader's lease ends.
     all.forEach(node -> node.cutFrom.clear());
     world.elapse(9000);
     cut(all.get(3), all.get(4));
@@ -87,7 +87,7 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_needed_node_in_a_lasting_cut_survives_a_short_gap_at_an_election() {
+  void a_needed_node_with_a_broken_link_is_not_expelled_when_briefly_silent_after_an_election() {
     List<Node> all = world.cluster("x", "y");
     all.forEach(node -> node.groups = DowningWorld.group("x", "y"));
     cut(all.get(0), all.get(1));

@@ -62,7 +62,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_node_lease_does_not_outlast_an_already_expired_leader_lease() {
+  void a_node_lease_is_shortened_when_the_leaders_lease_has_already_expired() {
     slowDown(500);
     world.hasMajority = false;
     world.elapse(750); // The last acknowledged message is 1,250 ms old.

@@ -50,7 +50,7 @@ class RefusalTest {
   }
 
   @Test
-  void no_other_class_has_a_copy_of_a_phrase() throws IOException {
+  void the_phrases_that_identify_causes_occur_only_in_the_refusal_class() throws IOException {
     Pattern phrase =
         Pattern.compile(
             "\"this (member (is stopping\"|has stopped\"|was removed from)"

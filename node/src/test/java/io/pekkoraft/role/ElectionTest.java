@@ -50,7 +50,7 @@ class ElectionTest {
   // --- elections in a process with many groups
 
   @Test
-  void late_answers_count_while_a_member_waits_for_its_next_turn() {
+  void late_votes_count_while_a_member_waits_for_its_turn_to_start_another_election() {
     RoleUnderTest node = preCandidate();
     long round = round(node);
     node.ports.waitsForTurn = true;
@@ -123,7 +123,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_closed_connection_to_the_leader_shortens_the_timeout_to_leader_stickiness() {
+  void a_closed_connection_to_the_leader_shortens_the_election_timeout() {
     RoleUnderTest node = follower(C);
     node.deliver(new ConnectionClosed(C));
     node.elapse(1_049);

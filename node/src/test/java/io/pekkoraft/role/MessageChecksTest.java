@@ -167,7 +167,7 @@ class MessageChecksTest {
   // --- stickiness before term
 
   @Test
-  void a_vote_that_leader_stickiness_refuses_changes_no_term() {
+  void a_vote_request_does_not_change_the_term_while_leader_stickiness_applies() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.greeted();
     node.elapse(999);

@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the state is rebuilt without a command that was applied and is skipped later. */
+/** Tests that the state is rebuilt when an already applied command is skipped. */
 class SkippedCommandTest {
 
   private static void skip(RoleUnderTest leader, long index) {

@@ -69,7 +69,7 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void a_database_commits_first_and_writes_a_file_only_for_a_backup() {
+  void a_state_machine_with_its_own_store_writes_a_snapshot_file_only_for_a_backup() {
     apply(4);
     ask(false);
     node.deliver(new SnapshotTaken(4, "", 0, ""));

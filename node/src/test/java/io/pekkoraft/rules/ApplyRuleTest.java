@@ -21,7 +21,7 @@ class ApplyRuleTest {
   }
 
   @Test
-  void a_command_also_waits_if_its_skip_entry_follows_another_waiting_command() {
+  void a_command_waits_if_another_waiting_command_lies_between_it_and_its_skip_entry() {
     List<LogEntry> skips = List.of(skip(4, 2), skip(5, 3));
     assertThat(ApplyRule.decide(skips, 0, 4, 0, 0).through()).isEqualTo(1);
   }

@@ -287,7 +287,7 @@ class AutopilotRuleTest {
   }
 
   @Test
-  void a_replace_after_below_the_minimum_is_refused() {
+  void the_replace_after_setting_is_rejected_below_its_minimum() {
     AutopilotSettings hasty =
         new AutopilotSettings(
             Duration.ofSeconds(4), null, 3, Duration.ZERO, List.of(), Duration.ZERO);

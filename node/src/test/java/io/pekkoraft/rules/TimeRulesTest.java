@@ -37,7 +37,7 @@ class TimeRulesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1_000, Long.MAX_VALUE - 500, Long.MIN_VALUE})
-  void a_voter_that_promises_less_proves_a_shorter_lease(long sent) {
+  void the_lease_is_shorter_if_a_voter_promises_a_shorter_stickiness_period(long sent) {
     long lease = LeaderLease.durationNanos(3_000, 0.1);
     long proven = LeaderLease.provenNanos(sent, 1_000, 3_000, 0.1);
     assertThat(LeaderLease.holds(proven, sent + 817, lease)).isTrue();

@@ -20,7 +20,7 @@ class ConfigurationsTest {
   }
 
   @Test
-  void an_installed_configuration_gets_the_snapshots_position_despite_an_equal_entry() {
+  void the_position_comes_from_the_snapshot_even_if_the_log_has_an_equal_configuration() {
     Configurations configurations = new Configurations(THREE);
     configurations.appended(List.of(entry(7, FOUR))); // this entry may never have been committed
 

@@ -47,8 +47,7 @@ public final class Applying {
   }
 
   /**
-   * Limits the entries that are queued at the state machine, where they take additional heap. After
-   * a restart the whole log may be committed at once. Passing it on in one step could delay a
+   * The maximum size of the entries that are queued at the state machine, where they take additional heap. After a restart the whole log may be committed at once. Queuing all of it in one step could delay a
    * leader's heartbeats long enough to cause an election.
    */
   static final long MAX_QUEUED_BYTES = 1 << 20;
@@ -84,8 +83,7 @@ public final class Applying {
   private long indexBeforeRollback;
 
   /**
-   * The requests up to this index were either passed to the state machine or completed as
-   * unapplied.
+   * The requests up to this index have been dealt with: each was passed to the state machine, or told that its command could not be applied.
    */
   private long refused;
 
@@ -164,7 +162,7 @@ public final class Applying {
   /**
    * Called when a peer offers a verified snapshot that can replace a damaged store. The member
    * stops applying now, because further commits of the store would compact entries that must be
-   * replayed after that snapshot. It does not stop earlier, because all copies may be damaged.
+   * replayed after that snapshot. It does not stop before such an offer, because the stores of all members may be damaged, and the whole group would then stop.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -200,7 +198,7 @@ public final class Applying {
     return logBeforeStore.commitWaits();
   }
 
-  /** Hands over the entries that wait for a commit of the store, so their clients get results. */
+  /** Passes on the entries that {@link LogBeforeStore} has held back, so that their clients get results. */
   public void releaseHeldBack() {
     if (heldBack) {
       logBeforeStore.release();
@@ -222,8 +220,7 @@ public final class Applying {
   }
 
   /**
-   * Returns whether applying may depend on further entries, such as a skip of the failing command
-   * or an entry that commits the skip. Until they arrive, it may be impossible to take a snapshot.
+   * Returns whether the member may need further entries before it can resume applying. Examples are an entry that skips the failing command, and an entry that commits that skip. Until they arrive, it may be impossible to take a snapshot.
    *
    * @param stateIsComing whether a peer is sending a snapshot, which makes a skip unnecessary
    */
@@ -235,9 +232,7 @@ public final class Applying {
   }
 
   /**
-   * Returns the last committed index that a stopped member has passed over. Requests up to it have
-   * been completed, and their commands are not needed until the state is restored. Returns 0 if the
-   * member has not stopped, or has to be restarted anyway.
+   * Returns the last committed index that this member has left unapplied after a failure. The requests up to that index have been answered, so their commands are not needed until the state is restored. Returns 0 if there is no failure, or if the member has to be restarted anyway.
    */
   public long passedOverIndex() {
     return failure.exists() && !failure.needsOperator() ? refused : 0;
@@ -362,9 +357,7 @@ public final class Applying {
   // --- committed entries
 
   /**
-   * Returns an index above the commit index that must be committed because the store contains it,
-   * or 0. A leader may have no other way to commit it, if a follower that it needs is waiting for
-   * that very state.
+   * Returns the last index in the state machine's own store if it is above the commit index and matches the log, and otherwise 0. A store contains only committed entries, so the leader may commit that index. It may have no other way to do so, if its majority depends on a follower that is waiting for a snapshot of this state.
    */
   public long committedByState() {
     RaftLog log = node.state().log();

@@ -8,9 +8,7 @@ import io.pekkoraft.role.context.NodeContext;
  * committed that state, a group recovered from this member alone would have a store that is ahead
  * of its log.
  *
- * <p>Under constant load, the slowest disk is always behind. So while a commit waits, the member
- * applies only its durable entries. It stops doing so if a write takes an election timeout longer
- * than the one before, because reads must go on when a disk is full or hangs.
+ * <p>Under constant load, the slowest member's disk is always behind, so its store could never commit. While a commit is waiting, the member therefore applies only entries that are on its own disk. This limit is lifted if a write takes one election timeout longer than the previous write, because reads must continue when a disk is full or hangs.
  */
 final class LogBeforeStore {
   private static final int SLOWEST_WRITE_ELECTION_TIMEOUTS = 10;
@@ -26,13 +24,13 @@ final class LogBeforeStore {
     this.node = node;
   }
 
-  /** Returns whether the state of this entry may be committed now. If not, the commit waits. */
+  /** Returns whether the store may commit its state at this index now. If not, the commit waits. */
   boolean requestCommit(long index) {
     long durable = node.durableIndex();
     if (index > durable && durable != seenDurableIndex) {
       long now = node.monotonicNanos();
       long timeout = node.settings().electionTimeoutNanos();
-      // An older request was abandoned, so its age says nothing about the speed of the disk.
+      // A very old request was abandoned, so its age says nothing about the speed of the disk.
       boolean timedLastWrite =
           commitWaits && now - seenNanos < SLOWEST_WRITE_ELECTION_TIMEOUTS * timeout;
       patienceNanos = timeout + (timedLastWrite ? now - seenNanos : 0);

@@ -61,8 +61,7 @@ final class LogWriter {
   }
 
   /**
-   * Notes a truncation, so that no completed or pending write counts for the entries after this
-   * index.
+   * Records that the log was truncated after this index. Completed and pending writes then no longer make any later index durable.
    */
   void removedAbove(long index) {
     durableIndex = Math.min(durableIndex, index);

@@ -199,9 +199,7 @@ public final class NodeContext {
   }
 
   /**
-   * Builds the header for a peer. The sender of the latest message is addressed by the incarnation
-   * in that message, because a lagging member's configuration may omit the sender or have an older
-   * incarnation.
+   * Builds the header of a message to a peer. A reply uses the incarnation that the peer has just sent, rather than the one in the configuration. If this member lags, its configuration may omit the peer or list an older incarnation.
    */
   public Header headerTo(NodeId to, long bootId) {
     Member member = state.configuration().member(to);

@@ -107,7 +107,7 @@ public interface NodePorts {
    * Reports the log's heap usage, and returns its share of the budget that all groups of the
    * process use. The share is positive, but may be less than the current usage.
    *
-   * @param multiple the multiple of the process's budget that all logs together may use
+   * @param multiple the factor by which the budget is enlarged for this calculation
    */
   long logAllowance(long logBytes, int multiple);
 
@@ -189,7 +189,7 @@ public interface NodePorts {
   /** Like {@link #takeSnapshotToSend}, but writes a single stream and never a list of files. */
   void takeStreamToSend();
 
-  /** Stops snapshot writes and transfers from yielding to requests for the given time. */
+  /** Lifts the throttling of snapshot writes and transfers for the given time. */
   void hurrySnapshots(long forNanos);
 
   /**
@@ -207,8 +207,7 @@ public interface NodePorts {
   void restore(SnapshotDescriptor snapshot);
 
   /**
-   * Called after a handler's messages and writes have been flushed. The state machine may run
-   * inside this call, because the peers and the disk are already working.
+   * Called after a handler's messages and writes have been flushed. An implementation may run the state machine inside this call, because that no longer delays the peers or the disk.
    */
   void handlerReturned();
 

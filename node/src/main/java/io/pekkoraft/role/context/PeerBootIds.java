@@ -22,7 +22,7 @@ public final class PeerBootIds {
   /** Larger than any group. It bounds the memory that senders outside the group can use. */
   private static final int MAX_PEERS = 64;
 
-  /** Late messages come only from a peer's last few runs. */
+  /** The number of runs to remember for each peer. Late messages come only from the last few. */
   private static final int MAX_RUNS_PER_PEER = 8;
 
   private static final class Peer {

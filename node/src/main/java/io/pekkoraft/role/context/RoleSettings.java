@@ -8,11 +8,11 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * All settings that the roles read. A new setting is a component of this record, because the
+ * All settings that the roles read. Add new settings to this record, because the
  * released {@link NodeSettings} cannot grow. Values that change while a member runs come from
  * {@link NodePorts}.
  *
- * @param keyLimitBytes the limit on idempotency keys that this member puts into the log as a leader
+ * @param keyLimitBytes the size limit of the table of idempotency keys. The member writes this value to the log when it leads
  */
 public record RoleSettings(NodeSettings protocol, GroupPolicy policy, long keyLimitBytes) {
   /** Returns the settings of an application's group in a test that has no configuration. */

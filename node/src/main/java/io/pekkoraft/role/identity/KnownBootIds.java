@@ -16,8 +16,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boot ids that were seen for one member id, with the evidence that two of them run
- * concurrently.
+ * The boot ids that were seen for one member id, and any evidence that two of their processes run concurrently.
  */
 final class KnownBootIds {
 

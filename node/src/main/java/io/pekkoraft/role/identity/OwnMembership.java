@@ -12,7 +12,7 @@ public final class OwnMembership {
   private final DuplicateProcesses duplicates;
 
   /**
-   * A committed position at which this node is not a member, or null if no peer has reported one.
+   * A committed log position whose configuration excludes this node, or null if no peer has reported one.
    */
   private @Nullable LogPosition removedAt;
 

@@ -22,12 +22,9 @@ import java.util.Set;
  * problem, and then the peers store it too. So a stale disk is detected even after all members have
  * restarted.
  *
- * <p>With a stale disk, the member handles only the messages that detect duplicate processes,
- * because the missing data may have been acknowledged by a duplicate. If no duplicate is found in
- * time, the member is dismissed.
+ * <p>A disk can also look stale because a duplicate process has acknowledged the missing data. So a member with a stale disk waits for a while, and handles only the messages that detect duplicates. If no duplicate is found, the member is dismissed from the group.
  *
- * <p>A peer that was cut off during an earlier start knows nothing of it. Recording starts in the
- * log would close that gap, but every snapshot would have to carry them.
+ * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that run. Recording starts in the log would close the gap, but every snapshot would have to carry them.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -84,7 +81,7 @@ public final class StaleDiskCheck {
    * Asks a peer about this member's earlier runs, unless it has already replied. The peer may have
    * been down or unreachable when this member started.
    *
-   * @return true if the peer was asked, and is a member whose reply will count
+   * @return true if a request was sent and the peer is a member of the current configuration
    */
   public boolean greetUnanswered(NodeId peer) {
     boolean mustAsk = !fresh && !answered.contains(peer);
@@ -156,9 +153,7 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Called when a duplicate of this process has been stopped, and the peer counts this member
-   * again. The peer may know a higher start number from the duplicate, so this process asks for
-   * that number in order to exceed it.
+   * Called when a duplicate of this process has been stopped, and the peer trusts this member again. The peer may have stored a higher start number from the duplicate. This process asks for that number, and then chooses a greater one.
    */
   void outlives(NodeId peer) {
     outlives = true;

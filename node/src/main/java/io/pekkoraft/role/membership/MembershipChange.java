@@ -273,8 +273,7 @@ public final class MembershipChange {
   }
 
   /**
-   * A refusal guarantees that the voters are unchanged, so a change that has begun ends as unknown
-   * instead.
+   * Ends a change that cannot be completed. A refusal promises the caller that the voters are unchanged, so a change that has already begun is reported as unknown instead.
    */
   private static void refuse(PendingChange present, Refusal why, String explanation) {
     present.request.complete(

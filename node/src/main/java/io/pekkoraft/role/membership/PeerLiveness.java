@@ -28,8 +28,7 @@ public final class PeerLiveness {
     @Nullable Long steadyNanos;
 
     /**
-     * Since when the follower has also kept up with applying. Uses the monotonic clock, so sleep
-     * counts.
+     * The time since which the follower has kept up with both storing and applying entries. It is a reading of the monotonic clock, so it includes time asleep.
      */
     @Nullable Long fitSinceNanos;
 
@@ -97,8 +96,7 @@ public final class PeerLiveness {
   }
 
   /**
-   * Starts timing the sleep. It counts as silence of the absent members, because their return would
-   * wake the leader.
+   * Records that the group falls asleep. Unreachable members count as silent during the sleep, because the leader would be woken if they returned.
    */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();

@@ -66,8 +66,7 @@ final class Freshness {
    * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must
    * not use it.
    *
-   * <p>The age is also capped. A group sleeps only when all members have applied everything, so a
-   * high age is due to late messages, and would keep the member unready for the whole sleep.
+   * <p>The frozen age is also capped. A group sleeps only when all members have applied everything, so a high age can only be due to late messages. Without the cap, the member would fail its readiness check for the whole sleep.
    */
   void pause() {
     long now = node.monotonicNanos();

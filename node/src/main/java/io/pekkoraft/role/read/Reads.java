@@ -71,8 +71,7 @@ public final class Reads {
   }
 
   /**
-   * Called when the member falls asleep or wakes. Time asleep ages the state for reads, but not for
-   * the status.
+   * Called when the member falls asleep or wakes. Time asleep counts towards the age of the state when a read checks it, but not when the status reports it.
    */
   public void sleeps(boolean asleep) {
     if (asleep) {

@@ -68,14 +68,14 @@ public final class CommandAdmission {
     }
     boolean tooManyWait = uncommittedBytes + bytes > settings.maxUncommittedBytes();
     if (!tooManyWait && budget.awaitsRepair()) {
-      // Overloaded cannot carry the cause, and would make clients retry.
+      // Refuse with MemberFailed: Overloaded has no reason field, and makes clients retry.
       return budget.takesForRepair(bytes) ? null : new Outcome.MemberFailed(budget.trouble());
     }
     boolean full = tooManyWait || !budget.hasRoom();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 
-  /** A skip is accepted even while commands are refused, because it may be what unblocks them. */
+  /** Checks a request to skip a command. It is accepted even while other commands are refused, because the skip may be the repair. */
   private @Nullable Outcome refusalOfSkip(SkippedEntry skip, List<LogEntry> before) {
     for (LogEntry entry : before) {
       if (entry.kind() == LogEntry.Kind.SKIP

@@ -5,9 +5,7 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends an extra heartbeat shortly after a commit. Followers learn of a commit with the next entry,
- * so the last entry before a pause would otherwise wait for a whole heartbeat interval. One
- * heartbeat serves all commits until the timer fires, so the cost does not grow with the load.
+ * Sends an extra heartbeat shortly after a commit. Followers normally learn of a commit from the next append. If no append follows, they would otherwise wait up to a whole heartbeat interval. One extra heartbeat covers all commits until the timer fires, so the cost does not grow with the load.
  */
 public final class CommitNotices {
   /** Pekko's scheduler rounds this up to its tick, which is 10 ms by default. */

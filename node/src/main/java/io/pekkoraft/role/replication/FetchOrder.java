@@ -113,8 +113,7 @@ final class FetchOrder implements SnapshotDelivery {
 
   /**
    * Asks the other followers to keep the log after the snapshot, because one of them may be the
-   * next leader. The fetching follower asks them too, but a process that has just started may be
-   * too slow to do so before they compact.
+   * next leader. The fetching follower makes the same request, but if it has just started, its request may arrive after they have compacted their logs.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {

@@ -146,9 +146,7 @@ public final class Replication {
   }
 
   /**
-   * Returns a time before which no newer leader can have committed anything. It is the send time of
-   * the latest message that a majority has acknowledged, counting only the voters that also count
-   * for a commit.
+   * Returns the latest time at which this member was certainly still the leader. It is the send time of the latest message that a majority has acknowledged. As for commits, a restarted voter counts only after it has reported its start number.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();

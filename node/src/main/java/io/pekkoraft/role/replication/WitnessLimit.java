@@ -4,10 +4,7 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.StallDetector;
 
 /**
- * Limits the entries that a leader sends to a witness. A witness writes the least, so it would
- * usually be ahead of the others, and after a crash it would refuse to vote for any of them. It
- * therefore gets an entry only once all full voters that keep up have it on disk, including the
- * leader. At least one full voter must have the entry in any case.
+ * Limits the entries that a leader sends to a witness. A witness stores no payloads, so its log would usually be ahead of those of the full voters. After a crash of the leader, it would then refuse to vote for any of them. A witness therefore gets an entry only after every full voter, including the leader, has it on disk. Voters that have fallen behind are not waited for, but at least one full voter must have the entry.
  */
 final class WitnessLimit {
   private final NodeContext node;

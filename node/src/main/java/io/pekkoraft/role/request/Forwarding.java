@@ -18,8 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of forwarding: a follower sends its clients' commands to the leader, and the leader
- * turns them into requests whose outcomes go back. {@link Forwards} tracks them meanwhile.
+ * Implements both sides of forwarding. A follower sends its clients' commands to the leader. The leader handles them like local requests, and sends the outcomes back. {@link Forwards} tracks the pending requests on the follower.
  */
 public final class Forwarding {
   private final NodeContext node;
@@ -72,8 +71,8 @@ public final class Forwarding {
   /**
    * Passes the leader's outcomes on to the clients.
    *
-   * @param isFinal whether a refusal for lack of a leader is passed on too
-   * @return the other refused requests, which another leader may take
+   * @param isFinal tests whether a {@code NotLeader} or {@code NoLeader} refusal should go to the client instead of being retried
+   * @return the refused requests that should be retried with another leader
    */
   public List<ClientRequest> answered(ForwardReply reply, Predicate<Outcome> isFinal) {
     List<ClientRequest> refused = new ArrayList<>();

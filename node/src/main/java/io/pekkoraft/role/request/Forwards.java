@@ -340,7 +340,7 @@ public final class Forwards {
     }
   }
 
-  /** Decides the requests of all earlier terms, of which no further entry can be committed. */
+  /** Settles the requests of all earlier terms, because no further entry of those terms can be committed. */
   private void settleBefore(long term) {
     InTerm oldest = terms.peekFirst();
     while (oldest != null && oldest.term < term) {

@@ -12,9 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds requests during a leadership transfer, instead of refusing them: on the old leader, on the
- * new one, and on each member that voted for the new one. Afterwards they go to the new leader, or
- * back to the old one. They keep their deadlines.
+ * Holds requests during a leadership transfer, instead of refusing them. This happens on the old leader, on the new leader, and on each member that voted for the new leader. Afterwards the requests go to whichever member leads. Their deadlines keep running while they are held.
  */
 public final class HeldRequests {
   private final RoleSettings settings;

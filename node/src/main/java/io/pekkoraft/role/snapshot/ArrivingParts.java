@@ -34,11 +34,10 @@ public final class ArrivingParts {
   }
 
   /**
-   * Stores a part. For a fetched part, the progress report to the leader refers to the leader's
-   * latest message.
+   * Stores a part, and remembers which message of the leader the reply will refer to. If the part was fetched rather than sent by the leader, the caller passes the leader's latest message.
    *
-   * @param term the term of that message
-   * @param sentNanos its send time, on the leader's clock
+   * @param term the term of the leader's message
+   * @param sentNanos the send time of the leader's message, on the leader's clock
    */
   void store(SnapshotDescriptor snapshot, long offset, Bytes bytes, long term, long sentNanos) {
     stored.addLast(new Sent(term, sentNanos));

@@ -10,10 +10,7 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 
 /**
- * Limits the size of the log. The heap budget is {@code retained-log-bytes}, or less if the other
- * groups of the process leave less ({@link NodePorts#logAllowance}). With a large snapshot, the log
- * also has a disk budget for unloaded commands ({@link UnloadRule}). A snapshot is due when either
- * budget is used up.
+ * Limits the size of the log. The heap budget is {@code retained-log-bytes}, and shrinks if the other groups of the process need the memory ({@link NodePorts#logAllowance}). If snapshots are large, applied commands are <em>unloaded</em>, which means that they are kept only on disk ({@link UnloadRule}). They then count towards a separate disk budget. A snapshot is due when either budget is used up.
  */
 public final class LogBudget {
 
@@ -96,7 +93,7 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full, or would be if a stopped member had not unloaded its commands.
+   * Returns whether the log is full, also counting the commands that a failed member has unloaded beyond the disk limit.
    */
   boolean isExceeded() {
     return !hasRoom()
@@ -129,7 +126,7 @@ public final class LogBudget {
   public boolean holdsBack(boolean stateIsComing) {
     boolean fillsHeap =
         !hasRoom() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
-    // The margin lets a leader whose snapshots also fail throttle before its followers do.
+    // The margin ensures that, if snapshots fail on all members, the leader throttles first.
     boolean isFull =
         fillsHeap || fillsDisk() || exceedsKeptLog(node.settings().maxUncommittedBytes());
     return isFull && !applying.needsMoreEntries(stateIsComing);
@@ -160,8 +157,7 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full because snapshots fail, and accepts only a {@link
-   * RepairRateLimit} of commands.
+   * Returns whether the log is full because snapshots fail. Commands are then throttled by {@link RepairRateLimit}.
    */
   public boolean awaitsRepair() {
     return isUnwritable() && (!hasRoom() || exceedsKeptLog(0));

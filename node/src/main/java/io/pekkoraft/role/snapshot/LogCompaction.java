@@ -100,9 +100,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns {@link #oldestStateIndex} as it is reported to the leader. A member that has lost its
-   * store must not block a skip, because the others may be unable to serve it a snapshot until the
-   * skip is done.
+   * Returns {@link #oldestStateIndex} for the report to the leader, or the snapshot index if this member has lost its store. Reporting an unknown index could keep the leader from skipping a command, and the peers may be unable to send this member a snapshot until that command is skipped.
    */
   public long reportedStateIndex() {
     long oldest = oldestStateIndex();
@@ -275,9 +273,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns whether snapshots must stop yielding to requests. That is so when a caller has waited
-   * too long, or the log has used half of its limit. It is also so when applying stalls, because
-   * the group may need the snapshot's receiver for a majority.
+   * Returns whether the throttling of snapshots must be lifted. It is lifted when a caller has waited too long, or the log has used half of its limit. It is also lifted when applying stalls, because commits may depend on the member that is receiving the snapshot.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -410,7 +406,8 @@ public final class LogCompaction implements Applying.Listener {
     export.forget(snapshot);
     if (snapshot.equals(node.state().snapshot())) {
       reaching(snapshot.index() + 1, snapshot);
-      // Rewrite it at the same index too, because further commits may depend on the receiver.
+      // Also rewrite the snapshot at the same index. A newer one needs a further commit, which may
+      // depend on the member that is waiting for the snapshot.
       exported(snapshot.index());
     }
   }
@@ -440,8 +437,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Treats a received snapshot that replaces only the state like a local one, once it has been
-   * restored.
+   * Called when a received snapshot replaces the state but not the log. Once it is restored, the log is compacted as after a local snapshot.
    */
   @Override
   public void received(SnapshotDescriptor snapshot) {

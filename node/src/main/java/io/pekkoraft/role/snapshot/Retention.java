@@ -153,8 +153,8 @@ public final class Retention {
     limitWasExceeded &= !needs.isEmpty();
     needs.values().removeIf(this::hasExpired);
     limitWasExceeded |= needs.values().removeIf(this::keepsTooMuch);
-    // A store commits often. Keep some log, because a peer may have just begun an export
-    // that this member does not know of yet.
+    // A state machine with its own store compacts often. Keep some older entries, because a peer
+    // may have just begun to export a snapshot that will need them.
     boolean isCommit = !newest.hasState() && !node.isWitness();
     long first = isCommit ? node.state().log().firstIndex() : newest.index() + 1;
     Set<Long> snapshots = new TreeSet<>();

@@ -72,8 +72,7 @@ public final class ServedSnapshots {
   }
 
   /**
-   * Sends a part that was read from disk, unless it was read for a transfer that the leader
-   * initiated.
+   * Sends a part that was read from disk to the member that is fetching it. Other parts are ignored, because they belong to a snapshot that the leader is pushing.
    */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();

@@ -62,12 +62,11 @@ public final class SnapshotFetch {
   /** Null until the source has offered a snapshot. */
   private @Nullable PartRequests parts;
 
-  /** The snapshot after which peers are asked to keep the log, until this member has caught up. */
+  /** The snapshot being fetched. Peers are asked to keep the log after it until this member has caught up. */
   private @Nullable SnapshotDescriptor kept;
 
   /**
-   * A fully stored snapshot. The fetch repeats until it can be installed, but it is reported only
-   * once.
+   * The snapshot that is completely stored, if any. The fetch is repeated until the snapshot can be installed, and this field prevents repeated reports to the observer.
    */
   private @Nullable SnapshotDescriptor whole;
 

@@ -87,8 +87,7 @@ public final class StallDetector {
   }
 
   /**
-   * Returns the commit index as of the state machine's last progress, which it should have reached
-   * by now.
+   * Returns the index that the state machine should have applied by now. It is the commit index at the time when the state machine last made progress.
    */
   public long dueIndex() {
     return dueIndex;

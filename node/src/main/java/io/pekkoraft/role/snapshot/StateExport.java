@@ -10,9 +10,7 @@ import io.pekkoraft.role.context.NodePorts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. The log
- * could fill up during a long export, so the store keeps committing meanwhile, and {@link
- * Retention} keeps the file and the log after it.
+ * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. Store commits and log compaction continue during the export, because the log could otherwise fill up. {@link Retention} keeps the exported file and the entries after it on disk.
  */
 final class StateExport {
   private final NodeContext node;
@@ -48,8 +46,7 @@ final class StateExport {
   }
 
   /**
-   * Members with unknown features are ignored, because a member reports them before it gets a
-   * snapshot.
+   * Returns whether the snapshot may be written as a list of files. Members with unknown features are ignored, because a member always reports its features before it gets a snapshot.
    */
   boolean mayBeList() {
     return node.understands(Feature.FILE_LISTS)

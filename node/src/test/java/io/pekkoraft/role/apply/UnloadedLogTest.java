@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests a log that keeps commands only on disk, so that large snapshots are taken less often
- * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot is as large as 20.
+ * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot has the size of 20 commands.
  */
 class UnloadedLogTest {
   private static final int COMMAND = 10_000;
@@ -90,7 +90,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_snapshot_is_due_when_the_unloaded_commands_reach_half_the_size_of_the_last_one() {
+  void a_snapshot_is_due_when_the_commands_on_disk_reach_half_the_size_of_the_last_snapshot() {
     startWith(1);
     apply(2, 13);
     assertThat(node.ports.snapshotsAskedFor).isZero();

@@ -35,7 +35,7 @@ class OutboxTest {
   }
 
   @Test
-  void only_a_promise_waits_for_the_earlier_writes() {
+  void only_messages_that_promise_durability_wait_for_earlier_writes() {
     PeerMessage heartbeat = new HeartbeatReply(3, 0, 0, 0);
     send(ACKNOWLEDGED_5, 2, 0);
     send(heartbeat, 2, 0);
@@ -49,7 +49,7 @@ class OutboxTest {
   }
 
   @Test
-  void a_promise_whose_entries_were_truncated_is_dropped() {
+  void a_pending_acknowledgement_is_dropped_when_its_entries_are_truncated() {
     send(ACKNOWLEDGED_5, 1, 0);
     send(ACKNOWLEDGED_7, 1, 0);
     outbox.truncatedFrom(6);
@@ -58,7 +58,7 @@ class OutboxTest {
   }
 
   @Test
-  void a_promise_of_an_earlier_term_is_dropped() {
+  void a_pending_acknowledgement_is_dropped_when_the_term_advances() {
     PeerMessage vote = new VoteReply(4, VoteVerdict.GRANT);
     send(ACKNOWLEDGED_5, 1, 0);
     send(vote, 1, 0);

@@ -54,7 +54,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void the_epoch_is_written_once_when_it_is_needed_and_effects_wait_for_it() {
+  void the_epoch_is_written_only_when_needed_and_effects_wait_for_it() {
     answers(B, Feature.ALL);
     answers(C, Feature.ALL);
     applied(0, false);
@@ -69,7 +69,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void with_an_older_member_effects_run_at_once_and_keep_their_ids_after_its_upgrade() {
+  void effects_do_not_wait_for_an_older_member_and_keep_their_ids_when_it_is_upgraded() {
     answers(B, Feature.ALL);
     answers(C, EARLIER);
     applied(0, true);

@@ -50,7 +50,7 @@ class KeyLimitRecorderTest {
   }
 
   @Test
-  void the_limit_is_written_once_when_a_quarter_of_the_capacity_is_used() {
+  void the_limit_is_first_written_when_the_key_table_is_a_quarter_full() {
     assertThat(appendedAt(new KeyRoom(LIMIT / 4 - 1, LIMIT, false))).isEmpty();
     assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, true))).isEmpty();
     assertThat(appendedAt(new KeyRoom(LIMIT / 4, LIMIT, false)))

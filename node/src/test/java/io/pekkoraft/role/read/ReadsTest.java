@@ -149,7 +149,7 @@ class ReadsTest {
   }
 
   @Test
-  void an_append_is_not_resent_because_the_heartbeat_for_a_read_overtook_it() {
+  void an_append_is_not_resent_when_the_heartbeat_for_a_read_overtakes_it() {
     RoleUnderTest leader = leader();
     Request command = OutcomeTest.propose(leader, 1);
     int appends = leader.sentTo(B, AppendEntries.class).size();
@@ -339,7 +339,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_leader_answers_another_member_when_a_majority_has_confirmed_it() {
+  void a_leader_answers_a_read_index_request_once_a_majority_confirms_its_leadership() {
     RoleUnderTest leader = leader();
     leader.from(C, new ReadIndexRequest(2, 7, false));
     assertThat(leader.sentTo(C, ReadIndexReply.class)).isEmpty();

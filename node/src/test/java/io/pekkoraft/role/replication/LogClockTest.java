@@ -41,7 +41,7 @@ class LogClockTest {
   }
 
   @Test
-  void log_time_continues_from_that_of_earlier_leaders_once_it_is_known() {
+  void a_new_leader_continues_the_log_time_once_it_has_applied_all_earlier_entries() {
     RoleUnderTest leader = caughtUp();
     leader.elapse(300);
     hear(leader);
@@ -62,9 +62,9 @@ class LogClockTest {
     assertThat(last(leader).logTimeNanos()).isEqualTo(first + 500 * MILLI);
   }
 
-  /** Such a command counts its time to live from the newest log time of earlier leaders. */
+  /** The time to live of a command appended meanwhile counts from the last log time of the previous leader. */
   @Test
-  void log_time_stands_still_for_a_command_that_is_appended_before_it_is_known() {
+  void log_time_stands_still_until_a_new_leader_has_applied_its_first_entry() {
     RoleUnderTest leader = caughtUp();
     for (int i = 0; i < 10; i++) {
       leader.elapse(400);

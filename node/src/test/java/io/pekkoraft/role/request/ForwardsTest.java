@@ -135,7 +135,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_is_not_applied_here_is_answered_by_the_leader_if_there_is_one() {
+  void a_request_waits_for_the_leaders_reply_when_the_local_state_machine_fails() {
     for (boolean leaderDies : new boolean[] {false, true}) {
       RoleUnderTest node = followerOfB();
       OutcomeTest.Request request = propose(node, 5);
@@ -174,7 +174,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_was_not_appended_goes_to_the_next_leader_once_that_is_certain() {
+  void a_request_is_retried_with_the_next_leader_once_the_log_shows_that_it_was_not_appended() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     append(node, B, 2, log(2, 0, 2, 5), 1, 0); // the same command of another client
@@ -262,7 +262,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_a_former_leader_refuses_waits_for_the_next_one() {
+  void a_request_waits_for_the_next_leader_when_the_former_leader_refuses_it() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     node.from(B, new ForwardReply(2, lastRequestIdTo(node, B), new Outcome.NotLeader(C)));
@@ -273,7 +273,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_a_former_leader_refuses_fails_if_no_new_leader_is_elected() {
+  void a_refused_request_fails_if_no_new_leader_is_elected() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     node.from(B, new ForwardReply(2, lastRequestIdTo(node, B), new Outcome.NotLeader(null)));

@@ -134,7 +134,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void files_that_the_member_has_are_skipped_while_other_parts_are_being_stored() {
+  void a_fetch_skips_files_that_exist_locally_even_while_writes_are_pending() {
     SnapshotDescriptor list =
         new SnapshotDescriptor(
             SNAPSHOT.position(),
@@ -280,14 +280,14 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void the_timeout_for_a_writing_source_doubles_for_the_next_source() {
+  void the_wait_for_a_source_to_write_its_snapshot_doubles_after_each_timeout() {
     order(C, 2);
     assertThat(secondsOfWriting(B, C)).isEqualTo(120);
     assertThat(secondsOfWriting(C, B)).isEqualTo(240);
   }
 
   @Test
-  void the_timeout_for_a_writing_source_counts_from_its_last_progress() {
+  void the_wait_for_a_source_to_write_its_snapshot_restarts_when_it_reports_progress() {
     order(C, 2);
     for (int second = 1; second < 500; second++) {
       node.from(B, SnapshotPart.writing(2, SNAPSHOT, second));
@@ -424,7 +424,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_leader_names_the_follower_that_has_the_newest_snapshot_before_itself() {
+  void a_follower_is_the_first_source_if_it_has_the_newest_snapshot() {
     assertThat(orderWhenCHas(5))
         .isEqualTo(
             new FetchSnapshot(
@@ -434,7 +434,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_leader_names_itself_before_a_follower_that_would_have_to_write_one() {
+  void the_leader_is_the_first_source_if_no_follower_has_a_recent_snapshot() {
     assertThat(orderWhenCHas(3))
         .isEqualTo(
             new FetchSnapshot(

@@ -20,8 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the export of a store for member B. The exporting member follows C, and its log budget is
- * smaller than one entry.
+ * Tests how a member exports its state machine's store as a snapshot for member B. The leader is C. The log budget is smaller than one entry, so the store commits after every entry.
  */
 class StateExportTest {
   private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);
