@@ -59,7 +59,7 @@ final class DuplicateProcessSerializers {
       NodeId member = LogValues.readNode(input);
       byte doubted = input.readByte();
       if (doubted < 0 || doubted > ONE_ENDS) {
-        throw new MalformedBytesException("doubted cannot be " + doubted);
+        throw new MalformedBytesException("invalid duplicate process flag: " + doubted);
       }
       long ending = doubted == ONE_ENDS ? input.readLong() : Header.UNKNOWN_LIFE;
       if (doubted == ONE_ENDS && ending == Header.UNKNOWN_LIFE) {

@@ -74,7 +74,7 @@ public final class SerializationCheck {
                 + found.identifier()
                 + " of "
                 + wanted.getName()
-                + " is also that of another serializer");
+                + " is also used by another serializer");
       }
     } catch (Exception e) {
       // Pekko throws a checked exception that its methods do not declare.

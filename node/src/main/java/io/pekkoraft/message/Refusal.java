@@ -59,10 +59,10 @@ public enum Refusal {
 
   /** Explains {@link #KEYS_ARE_FULL}. */
   public static final String KEYS_ARE_FULL_TEXT =
-      "the table of idempotency keys is full. Each key stays for the time that its call has named:"
-          + " retry later, name a shorter time, or raise "
+      "the table of idempotency keys is full. Each key is kept for the time given in its request:"
+          + " retry later, use a shorter time, or raise "
           + KeyRoom.SETTING
-          + " on all members. Commands without a key go on";
+          + " on all members. Commands without a key are still accepted";
 
   public static final Outcome SESSION_CLOSED = sessionEnded("this session was closed");
 

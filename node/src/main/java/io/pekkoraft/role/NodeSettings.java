@@ -118,7 +118,7 @@ public record NodeSettings(
         maxUncommittedBytes >= maxCommandBytes,
         "max-uncommitted-bytes is "
             + maxUncommittedBytes
-            + "; it must hold one command at least, which may have max-command-bytes: "
+            + "; it must be at least max-command-bytes, which is "
             + maxCommandBytes);
     require(retainedLogBytes > 0, "retained-log-bytes must be positive");
     require(snapshotPartBytes > 0, "snapshot-part-bytes must be positive");

@@ -208,9 +208,9 @@ public final class AutopilotRule {
                   ? whyNot(settings.preferAfter(), seen.apply(preferred))
                   : "does not vote";
       if (why == null) {
-        return new HandOver(preferred, preferred + " is preferred, and steady: it is to lead");
+        return new HandOver(preferred, preferred + " is preferred and stable, so it will lead");
       }
-      obstacles.add(preferred + " is preferred, and " + why);
+      obstacles.add(preferred + " is preferred, but " + why);
     }
     return obstacles.isEmpty() ? null : new Leave(String.join("; ", obstacles));
   }
@@ -221,12 +221,12 @@ public final class AutopilotRule {
       return "does not answer";
     }
     if (seen.gaveAway()) {
-      return "has given the leadership away: it gets it back after a restart";
+      return "has given the leadership away: it will lead again after it restarts";
     }
     Duration least = waitOf(after, seen.handedOver());
     return seen.steadyNanos() >= Math.max(1, least.toNanos())
         ? null
-        : "has yet to answer for " + text(least) + " without a break, with the log";
+        : "has yet to answer for " + text(least) + " without a break or lag";
   }
 
   private static String text(@Nullable Duration time) {

@@ -176,24 +176,24 @@ class AutopilotRuleTest {
       value = {
         "a  | abc   |           | -    | ''",
         "ab | abc   |           | -    | ''",
-        "b  | abc   |           | to b | 'b is preferred, and steady: it is to lead'",
-        "cb | abc   |           | to c | 'c is preferred, and steady: it is to lead'",
-        "cb | abc   | c-1       | to b | 'b is preferred, and steady: it is to lead'",
-        "ca | abc   | c-1       | -    | 'c is preferred, and does not answer'",
-        "b  | abc   | b=29      | -    | 'b is preferred, and has yet to answer for 30 s without a"
-            + " break, with the log'",
-        "b  | abc   | b=30      | to b | 'b is preferred, and steady: it is to lead'",
-        "b  | abc   | b*1       | to b | 'b is preferred, and steady: it is to lead'",
-        "b  | abc   | b*2       | -    | 'b is preferred, and has yet to answer for 120 s without a"
-            + " break, with the log'",
-        "b  | abc   | b*99      | -    | 'b is preferred, and has yet to answer for 1920 s without"
-            + " a break, with the log'",
-        "b  | abc   | b!        | -    | 'b is preferred, and has given the leadership away: it"
-            + " gets it back after a restart'",
-        "W  | abW   |           | -    | 'W is preferred, and is a witness'",
-        "d  | abc+d |           | -    | 'd is preferred, and does not vote'",
-        "x  | abc   |           | -    | 'x is preferred, and does not vote'",
-        "xc | abc   | c-1       | -    | 'x is preferred, and does not vote; c is preferred, and"
+        "b  | abc   |           | to b | 'b is preferred and stable, so it will lead'",
+        "cb | abc   |           | to c | 'c is preferred and stable, so it will lead'",
+        "cb | abc   | c-1       | to b | 'b is preferred and stable, so it will lead'",
+        "ca | abc   | c-1       | -    | 'c is preferred, but does not answer'",
+        "b  | abc   | b=29      | -    | 'b is preferred, but has yet to answer for 30 s without a"
+            + " break or lag'",
+        "b  | abc   | b=30      | to b | 'b is preferred and stable, so it will lead'",
+        "b  | abc   | b*1       | to b | 'b is preferred and stable, so it will lead'",
+        "b  | abc   | b*2       | -    | 'b is preferred, but has yet to answer for 120 s without a"
+            + " break or lag'",
+        "b  | abc   | b*99      | -    | 'b is preferred, but has yet to answer for 1920 s without"
+            + " a break or lag'",
+        "b  | abc   | b!        | -    | 'b is preferred, but has given the leadership away: it"
+            + " will lead again after it restarts'",
+        "W  | abW   |           | -    | 'W is preferred, but is a witness'",
+        "d  | abc+d |           | -    | 'd is preferred, but does not vote'",
+        "x  | abc   |           | -    | 'x is preferred, but does not vote'",
+        "xc | abc   | c-1       | -    | 'x is preferred, but does not vote; c is preferred, but"
             + " does not answer'",
       })
   void a_preferred_member_leads_once_it_is_steady(

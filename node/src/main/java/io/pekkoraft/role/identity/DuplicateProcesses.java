@@ -250,7 +250,7 @@ public final class DuplicateProcesses {
 
   private static final String WHAT_TO_DO =
       "Stop the one that should not run, and delete its data directory or rename it, so that it"
-          + " does not start again. When you move a member, do so before the moved one starts";
+          + " does not start again. To move a member, do this before you start the copy";
 
   /**
    * Checks whether any doubt has ended, at most once per election timeout. Call this frequently.

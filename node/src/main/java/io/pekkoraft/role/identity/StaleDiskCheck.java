@@ -212,7 +212,7 @@ public final class StaleDiskCheck {
     return isOlder()
         ? "the disk of this member is an older copy: it ends at "
             + recovered
-            + ", and other members remember a later state of this one"
+            + ", but other members have seen newer data from this member"
         : "";
   }
 }

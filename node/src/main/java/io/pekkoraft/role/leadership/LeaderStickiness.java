@@ -50,8 +50,8 @@ public final class LeaderStickiness {
                   + leader
                   + " and "
                   + ownNanos / 1_000_000
-                  + " ms here: give all members the same, and restart those that have another;"
-                  + " until then the longer one counts");
+                  + " ms here: set the same value on all members, and restart the changed ones;"
+                  + " until then the longer timeout applies");
     }
     setDuration(
         electionTimeoutNanos == 0

@@ -212,8 +212,8 @@ public final class Forwards {
       for (Forward forward : forwarded.waiting.values()) {
         if (forward.client == request && !forward.applying) {
           return forward.index > 0
-              ? "entry " + forward.index + " to be committed, which the leader has appended"
-              : "the leader of term " + forwarded.term + " to answer, to which it was forwarded";
+              ? "entry " + forward.index + ", which the leader has appended, to be committed"
+              : "the leader of term " + forwarded.term + " to answer the forwarded request";
         }
       }
     }

@@ -120,7 +120,7 @@ class LeaderStickinessTest {
     assertThat(node.ports.alarms)
         .singleElement()
         .asString()
-        .contains("3000 ms at b and 1000 ms here", "give all members the same");
+        .contains("3000 ms at b and 1000 ms here", "set the same value on all members");
     hear(node, 2 * SHORT);
     assertThat(node.ports.alarms).hasSize(2);
     hear(node, SHORT);
