@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The simulator checks the invariants I5, I16 and I27 on an application's state machine. */
+/** Tests that the simulator detects and reports bugs in an application's state machine. */
 @Tag("slow")
 class ApplicationStateTest {
   /** The log limits are small, so that snapshots are taken. */
@@ -190,7 +190,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void a_restore_that_keeps_old_state_is_reported_with_the_previously_applied_index() {
+  void the_report_names_the_applied_index_if_a_restore_keeps_old_state() {
     Simulator simulation =
         run(
             () ->
@@ -246,7 +246,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void three_seeds_of_faults_find_a_restore_that_does_not_clear() {
+  void random_faults_reveal_a_restore_that_keeps_old_state_within_three_seeds() {
     RaftTestKit kit =
         RaftTestKit.of(Seats::new)
             .commands(r -> ("seat-" + r.nextInt(100)).getBytes(StandardCharsets.UTF_8));
@@ -315,7 +315,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void a_member_that_may_fail_stops_applying_without_ending_the_run() {
+  void an_exception_in_apply_does_not_fail_the_run_if_an_alarm_is_expected() {
     Cluster cluster =
         RaftTestKit.of(
                 () ->

@@ -107,7 +107,7 @@ final class BrokenGroup {
   LogEntry skipWithoutFollower() {
     cut(follower);
     LogEntry command = leader.state().log().entry(last);
-    elapse(200); // the others' snapshots have to be known
+    elapse(200); // until the leader knows the other members' snapshot indexes
     simulation
         .operations()
         .skip(leader, new SkippedEntry(last, command.hash()), Duration.ofSeconds(3));

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Violates each invariant on clients, state machines and liveness, for {@link InvariantsTest}. */
+/** Test cases for {@link InvariantsTest}. Each violates one invariant on clients, state machines or liveness, and is keyed by that invariant's name. */
 final class ClientBreaks {
   private ClientBreaks() {}
 

@@ -27,7 +27,7 @@ class CoordinationMutantsTest {
         mistake, (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some), faults);
   }
 
-  /** The seed that finds the mistake has to pass without it. */
+  /** Asserts that some seed violates an invariant with the injected bug, and passes without the bug. */
   private static void assertFound(
       String mistake,
       BiConsumer<Long, CoordinationFaults> run,
@@ -90,7 +90,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_lease_that_is_not_shortened_by_the_age_of_its_proof() {
+  void a_lease_that_ignores_the_age_of_the_leaders_last_quorum_contact() {
     assertFound(
         "the age of the proof is left out",
         () ->
@@ -156,7 +156,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_leader_by_transfer_that_does_not_wait_for_earlier_leases() {
+  void a_new_leader_that_does_not_wait_for_old_leases_after_a_transfer() {
     assertFound(
         "leases outlive a transfer",
         () ->
@@ -183,7 +183,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_decision_that_a_later_leader_can_append() {
+  void a_revocation_that_is_not_restricted_to_its_leaders_term() {
     assertFound(
         "commands are proposed in any term",
         CoordinationScenarioTest::decisionOutlivesItsLeader,

@@ -105,10 +105,7 @@ class CoordinationScenarioTest {
     }
   }
 
-  /**
-   * The leader's coordinator revokes the lease of an isolated holder. Before the command reaches
-   * the coordinator's own member, the network heals and another leader renews the lease.
-   */
+  /** The leader decides to revoke the lease of an isolated holder, but its command is delayed. Before the command is proposed, the network heals and a new leader renews the lease. */
   static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
     Simulator simulation = world.simulation();

@@ -8,16 +8,13 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A copy of a witness runs beside the witness, and only a follower reaches it. The copy gets no
- * heartbeats to answer, and it asks for no votes.
- */
+/** A second process runs on a copy of a witness's data, and only a follower can reach it. This copy is hard to detect, because it receives no heartbeats to answer and never requests votes. */
 class CopiedWitnessTest {
   private final Cluster cluster = Cluster.withWitnesses(3, 1);
 
   @ParameterizedTest
   @ValueSource(ints = {100, 15_000})
-  void the_copy_is_stopped_although_it_heard_nothing_after_its_start(int deafMillis) {
+  void the_copy_stops_even_if_it_receives_no_messages_at_first(int deafMillis) {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.awaitConverged();

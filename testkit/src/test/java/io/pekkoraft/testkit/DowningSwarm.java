@@ -33,11 +33,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One random run of downing: the production arbiters and agents on a simulated coordination group.
- * Beside the group's usual faults, nodes are frozen, cut off, restarted and downed by an operator,
- * and some form a second Cluster. The group also begins new epochs while nodes keep running.
- */
+/** One random run of the production downing logic, {@link Arbiter} and {@link NodeAgent}, on a simulated coordination group. In addition to the group's usual faults, nodes are frozen, cut off, restarted or manually downed, and some form a second Cluster. The run also imitates restores of the group while nodes keep running. Each restore begins a new epoch. */
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
   private static final long SECOND = 1_000_000_000;
@@ -70,7 +66,7 @@ final class DowningSwarm {
   /** True between the end of one epoch and the beginning of the next. */
   private boolean isRestoring;
 
-  /** The node to freeze after its next report, so that it handles the verdict late. */
+  /** The node to freeze after its next report, so that it handles the arbiter's reply late. */
   private @Nullable SimulatedClusterNode freezing;
 
   private boolean calm;
@@ -180,7 +176,7 @@ final class DowningSwarm {
     simulation.schedule(random.nextLong(8 * SECOND), () -> simulation.network().healAll());
   }
 
-  /** All nodes lose the voters at once, and get them back one by one. */
+  /** Cuts all nodes off from the voters at once, and then reconnects the nodes one by one. */
   private void isolateVoters() {
     simulation.elapse(Duration.ofSeconds(8)); // Earlier freezes and cuts end.
     List<SimulatedClusterNode> running = nodes.values().stream().filter(this::mayStart).toList();
@@ -215,10 +211,7 @@ final class DowningSwarm {
     }
   }
 
-  /**
-   * Restarts the members in a new epoch, whose table has lost some or all changes. The simulated
-   * group cannot be restored, so commands undo those changes while the arbiters are inactive.
-   */
+  /** Imitates a restore from a backup, which the simulator does not support. Commands undo some or all changes to the table while the arbiters are inactive. The members then restart in a new epoch. */
   private void beginEpoch() {
     isRestoring = true;
     double lost = random.nextBoolean() ? 1 : random.nextDouble();

@@ -35,7 +35,7 @@ class DowningSwarmTest {
 
   @Test
   @Tag("sweep")
-  void no_node_is_downed_when_all_nodes_lose_contact_with_voters_outside_the_cluster() {
+  void no_node_is_downed_when_external_voters_become_unreachable() {
     List<Expulsion> all =
         LongStream.range(0, Long.getLong("raft.downing.seeds", 60) / 6)
             .mapToObj(i -> DowningSwarm.run(DowningSwarm.FIRST_SEED_WITH_OUTSIDE_VOTERS + i))

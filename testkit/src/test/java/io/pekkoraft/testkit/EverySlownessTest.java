@@ -22,24 +22,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Elections of the real roles, for every combination of delays and flushes of zero, one, two and
- * three election timeouts. Each combination has its own seed for the members' random timeouts, and
- * all invariants are checked.
- */
+/** Tests elections with slow links and disks. Each link delay and flush time is zero, one, two or three election timeouts, and the tests try every combination. Each combination has its own seed, and all invariants are checked. */
 @Tag("sweep")
 class EverySlownessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final NodeSettings SETTINGS = Cluster.SETTINGS.with(TIMEOUT.dividedBy(4), TIMEOUT);
   private static final int SPEEDS = 4;
 
-  /**
-   * The time allowed for an election, in timeouts. A round lasts up to 16 timeouts, and a split
-   * vote costs one round.
-   */
+  /** The time allowed for electing a leader, in election timeouts. One election round lasts up to 16 timeouts, and each split vote needs another round. */
   private static final int ELECTION_LIMIT = 300;
 
-  /** How many timeouts a leader must last. This exceeds any round that could disrupt it. */
+  /** The number of election timeouts for which a leader must stay in office. It exceeds the longest election round. */
   private static final int TENURE = 17;
 
   /** Varies each member's flush time and each link's delay, and skips symmetric cases. */
@@ -82,7 +75,7 @@ class EverySlownessTest {
     }
   }
 
-  /** Among five, a quick voter can depose the candidate that still waits for a slow one. */
+  /** With five members, a fast voter can start a new term while the candidate still waits for a slow voter. */
   @Test
   void five_members_elect_a_leader_and_keep_it() {
     for (int[] speeds : combinations(5)) {
@@ -127,9 +120,9 @@ class EverySlownessTest {
     }
   }
 
-  /** A resumed member answers many expired rounds at once. That counts as one late answer. */
+  /** A late answer doubles the length of election rounds. A resumed member answers many expired rounds at once, which must count as only one late answer. */
   @Test
-  void the_answers_of_a_member_that_was_paused_double_a_round_only_once() {
+  void a_burst_of_late_answers_doubles_the_round_length_only_once() {
     for (int timeouts = 0; timeouts < 30; timeouts++) {
       Run run = new Run(3, new int[] {timeouts});
       run.node(0).crash();
@@ -177,7 +170,7 @@ class EverySlownessTest {
     final SimulatedLinks network;
     private final Map<String, Round> rounds = new HashMap<>();
 
-    /** The longest time from one round of pre-votes to the same member's next. */
+    /** The longest interval between two consecutive pre-vote rounds of one member. */
     Duration longestRound = Duration.ZERO;
 
     Run(int members, int[] speeds) {
@@ -212,10 +205,7 @@ class EverySlownessTest {
       }
     }
 
-    /**
-     * Allows one change of leader, because an election that was already running may depose the
-     * first.
-     */
+    /** Waits for a leader that stays in office. One change of leader is allowed, because an election that is already running may depose the first leader. */
     SimulatedMember awaitLastingLeader() {
       for (int leaders = 0; leaders < 2; leaders++) {
         must("a leader emerges", ELECTION_LIMIT, this::hasCommittedLeader);

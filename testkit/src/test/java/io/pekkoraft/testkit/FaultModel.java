@@ -11,8 +11,10 @@ import java.util.List;
 final class FaultModel {
 
   /**
-   * @param counters must each reach a minimum; empty if the fault is not simulated
-   * @param elsewhere the tests that cover a fault that is not simulated, or why none does
+   * A fault and the evidence that it is tested.
+   *
+   * @param counters the counters that must each reach a minimum; empty if the fault is not simulated
+   * @param elsewhere for a fault that is not simulated, the tests that cover it or the reason why there are none
    */
   record Row(String fault, List<Enum<?>> counters, String elsewhere) {}
 

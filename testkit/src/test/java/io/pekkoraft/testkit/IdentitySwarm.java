@@ -28,9 +28,7 @@ final class IdentitySwarm {
 
   private static final Duration UNTIL_KNOWN = SECOND.multipliedBy(10);
 
-  /**
-   * Covers ten election timeouts after the duplicate's last message, which may be ten seconds late.
-   */
+  /** The time until the others trust the remaining process again. They wait ten election timeouts after the duplicate's last message, and that message may be ten seconds late. */
   private static final Duration UNTIL_TRUSTED = SECOND.multipliedBy(25);
 
   private final SplittableRandom random;
@@ -174,10 +172,7 @@ final class IdentitySwarm {
 
   // --- an older copy
 
-  /**
-   * Returns whether all members have stored this member's start. From then on, its acknowledgements
-   * count.
-   */
+  /** Returns whether all members have recorded this member's restart on disk. Only then do its acknowledgements count. */
   private boolean allKnowStartOf(SimulatedMember member) {
     return simulation.nodes().stream()
             .flatMap(node -> node.disk().hardState().starts().stream())
@@ -186,7 +181,7 @@ final class IdentitySwarm {
         == simulation.nodes().size();
   }
 
-  /** Clears the other members' memory, so only the stored starts can reveal the old copy. */
+  /** Restarts the other members, so that they can detect the old copy only from the restarts recorded on their disks. */
   private void restartAllOthers(SimulatedMember member) {
     List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(member);

@@ -3,7 +3,7 @@ package io.pekkoraft.testkit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@link IdentitySwarm}, as a trial for mutants. Loaded by name, see {@code Trial}. */
+/** Runs one seed of {@link IdentitySwarm} for a mutation test. {@code Trial} loads this class by name. */
 public final class IdentityTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {

@@ -102,7 +102,7 @@ class InterruptedFetchTest {
     awaitCaughtUp();
   }
 
-  /** The group cannot commit without this member, so no new command leads to a new snapshot. */
+  /** The group cannot commit until the fetching member catches up, so the leader must rewrite its snapshot without any new command. */
   @Test
   void an_unreadable_file_is_replaced_when_nobody_else_has_one() {
     cluster.crash(source);

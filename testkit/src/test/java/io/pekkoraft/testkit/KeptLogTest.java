@@ -158,7 +158,7 @@ class KeptLogTest {
   }
 
   @Test
-  void a_leader_with_uncommitted_entries_fetches_only_what_it_missed() {
+  void a_former_leader_with_uncommitted_entries_catches_up_without_a_snapshot() {
     Cluster cluster = start(LARGE, SnapshotSettings.DEFAULTS);
     String absent = cluster.awaitLeader();
     cluster.isolate(absent);

@@ -22,10 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Injects bugs that are visible to clients. The linearizability search finds them from the clients'
- * history alone, and {@link KeyValueOracle} compares replies with the commit order.
- */
+/** Injects bugs that are visible to clients, and expects one of two checks to catch each. "The search" checks the clients' history for linearizability. "The order of commits" is {@link KeyValueOracle}, which replays the committed commands and compares the replies. */
 @Tag("mutants")
 class KeyValueMutantsTest {
   private static final int SEEDS = 20;
@@ -87,7 +84,7 @@ class KeyValueMutantsTest {
   }
 
   @Test
-  void a_command_sent_again_though_its_outcome_is_unknown_is_caught_by_the_search() {
+  void the_search_catches_a_retry_after_an_unknown_outcome() {
     assertCaught(
         "sends again what may have been done",
         "not linearizable",

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A member must flush its log before it commits its store. Recovery from a single member relies on
- * that order.
- */
+/** A member must flush its log before it commits its store, because recovery from a single member needs a log that is not behind the store. The member briefly pauses applying commands while it waits for that flush. */
 @Tag("slow")
 class LogBeforeStoreTest {
   private static final int SNAPSHOT_EVERY = 50;
@@ -136,7 +133,7 @@ class LogBeforeStoreTest {
 
   @Test
   void a_refused_backup_does_not_lengthen_the_pause_of_the_next_one() {
-    write(SNAPSHOT_EVERY + 5); // after its first commit, a store is exported for a backup
+    write(SNAPSHOT_EVERY + 5); // Commit the store once, so that later backups export it.
     cluster.awaitConverged();
     List<String> answers = backUpWhileTheDiskHangs();
     cluster.await("the member answers", Duration.ofSeconds(15), () -> !answers.isEmpty());

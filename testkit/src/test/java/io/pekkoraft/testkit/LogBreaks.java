@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Violates each invariant on logs, snapshots and size limits, for {@link InvariantsTest}. */
+/** Test cases for {@link InvariantsTest}. Each violates one invariant on logs, snapshots or size limits, and is keyed by that invariant's name. */
 final class LogBreaks {
   private LogBreaks() {}
 

@@ -64,7 +64,8 @@ class MembershipOrdersTest {
       NEW.forEach(name -> assertThat(cluster.join()).isEqualTo(name));
       cluster.awaitChanged(cluster.changeMembers(LEADER, OLD, NEW));
       cluster.awaitConverged();
-      index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3); // after the trial write
+      // The leader appends one entry to test the members' disks before the joint configuration.
+      index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3);
       cluster.simulator().network().hold(this::holdsTheEntry);
       cluster.changeMembers(LEADER, NEW, List.of());
       cluster.await("the entry is on its way", Duration.ofSeconds(3), () -> isOnItsWay(step));

@@ -55,7 +55,7 @@ class MembershipTest {
     assertThat(cluster.status("d").reason()).contains("removed");
   }
 
-  /** The leader may crash at any step, and its successor knows only the configuration. */
+  /** Every intermediate configuration must mark the member as a learner, because a new leader that takes over midway has no other way to know that. */
   @Test
   void a_learner_that_lost_its_disk_stays_a_learner_throughout_its_readmission() {
     String leader = cluster.awaitLeader();
@@ -321,7 +321,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_later_leader_leaves_a_joint_configuration_by_itself() { // C04
+  void a_new_leader_completes_a_change_from_its_joint_configuration() { // C04
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.join();

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which version of the state machine applies a new group's first command. */
+/** Tests which state machine version applies a new group's first command. The leader holds commands back for a limited time, until it knows which versions all founders support. */
 final class NewGroupVersionTest {
   private static final byte[] COMMAND = {1};
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -133,7 +133,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void the_leader_names_the_member_that_the_next_version_waits_for() {
+  void the_leader_reports_which_member_blocks_the_next_version() {
     Cluster cluster = knowing(2).start();
     cluster.crash("c");
     firstVersion(cluster);
@@ -166,7 +166,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_group_that_has_a_command_waits_for_no_member_during_an_upgrade() {
+  void an_absent_member_delays_no_command_once_the_group_has_applied_one() {
     Cluster cluster = knowing(1).start();
     firstVersion(cluster);
     cluster.crash("c");
@@ -175,7 +175,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void the_next_leader_completes_the_switch_if_the_first_restarts_in_the_middle_of_it() {
+  void the_newest_version_is_reached_even_if_the_leader_restarts_midway() {
     for (int version = 1; version <= 3; version++) {
       int reached = version;
       Cluster cluster = knowing(5).seed(version).start();

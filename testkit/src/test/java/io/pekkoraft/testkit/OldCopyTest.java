@@ -131,7 +131,7 @@ class OldCopyTest {
   }
 
   @Test
-  void a_restarted_member_votes_only_for_candidates_that_have_checked_its_start() {
+  void a_restarted_member_does_not_vote_until_it_is_checked_for_an_old_copy() {
     SimulatedDisk copy = third.disk().copy();
     third.crash();
     third.start();

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader that needs another member's state, and has no voter to hand its leadership to. */
+/** Tests a leader that must fetch the state from a learner. As the only voter, it cannot transfer its leadership first. */
 class OnlyVoterTest {
   private final Simulator simulation = CheckedSimulator.of(1, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
@@ -42,7 +42,7 @@ class OnlyVoterTest {
   }
 
   @Test
-  void the_state_after_a_command_that_only_the_voter_cannot_apply_is_fetched_from_a_learner() {
+  void the_only_voter_fetches_a_learners_state_when_it_cannot_apply_a_command() {
     startWithLearner();
     simulation.poison().add(cluster.propose("a").id(), cluster.member("a"));
     assertStopsAndGoesOn();

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PartialPartition {
   private static final int SECONDS = 60;
 
-  /**
-   * Long enough for timers that earlier faults delayed to fire, and for their messages to arrive.
-   */
+  /** The wait before the links are cut. It lets delayed timers from earlier faults fire, and their messages arrive. */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
   private final Simulator simulation;

@@ -24,7 +24,7 @@ class PartitionScenarioTest {
   }
 
   @Test
-  void no_cut_between_two_of_three_changes_the_leader() { // L7, with a bridge
+  void the_leader_stays_when_any_single_link_is_cut() { // L7
     for (int one = 0; one < 3; one++) {
       for (int other = one + 1; other < 3; other++) {
         Cluster cluster = Cluster.of(3);
@@ -39,7 +39,7 @@ class PartitionScenarioTest {
   }
 
   @Test
-  void no_one_way_cut_between_two_of_three_changes_the_leader() {
+  void the_leader_stays_when_any_single_link_is_cut_one_way() {
     for (String from : NAMES) {
       for (String to : NAMES) {
         if (from.equals(to)) {

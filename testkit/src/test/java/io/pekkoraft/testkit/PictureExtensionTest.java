@@ -50,7 +50,7 @@ class PictureExtensionTest {
   }
 
   @Test
-  void processes_in_a_field_of_the_class_are_drawn_too() throws IOException {
+  void a_cluster_started_in_a_field_initializer_also_gets_a_picture() throws IOException {
     Path picture = Pictures.file("StoryOfProcesses-that_fails");
     Files.deleteIfExists(picture);
 

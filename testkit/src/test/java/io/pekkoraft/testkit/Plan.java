@@ -96,12 +96,12 @@ record Plan(
     return new Plan(seed, 0, members, faultMicros, partial, steps);
   }
 
-  /** True for most seeds. Membership changes use a separate random generator. */
+  /** Returns whether the seed's run includes membership changes, as most do. */
   private static boolean changesMembers(long seed) {
     return seed % 8 != 7 && !hasFixedMembers(seed);
   }
 
-  /** True for most seeds. Members then lose their disks repeatedly, and rejoin. */
+  /** Returns whether members repeatedly lose their disks and rejoin in the seed's run, as in most. */
   private static boolean losesDisks(long seed) {
     return seed % 8 != 4 && !hasFixedMembers(seed);
   }
@@ -115,10 +115,7 @@ record Plan(
     return losesDisks(seed) && steps.stream().anyMatch(step -> LOSSES.contains(step.kind()));
   }
 
-  /**
-   * Returns whether a step may depose the leader, which restarts the autopilot's wait for an absent
-   * member.
-   */
+  /** Returns whether a step may depose the leader. Runs with an autopilot drop most such steps, because each new leader restarts the wait for an absent member. */
   private static boolean deposes(StepKind kind) {
     return kind == StepKind.TRANSFER || (kind.isFault() && kind != StepKind.WEATHER);
   }
@@ -191,7 +188,7 @@ record Plan(
     return new Plan(seed, chance, members, faultMicros, false, steps);
   }
 
-  /** One line without spaces, as {@link #parse} reads it. */
+  /** Returns the one-line format that {@link #parse} reads. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

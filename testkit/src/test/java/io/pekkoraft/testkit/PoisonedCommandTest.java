@@ -216,10 +216,7 @@ class PoisonedCommandTest {
     }
   }
 
-  /**
-   * The skip is allowed, because the leader and the isolated member are a majority whose snapshots
-   * do not include the command.
-   */
+  /** A skip needs a majority whose snapshots do not include the command. Here, the leader and the isolated member form that majority. */
   @Test
   void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
     String leader = cluster.awaitLeader();

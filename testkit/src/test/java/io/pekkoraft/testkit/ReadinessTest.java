@@ -22,7 +22,7 @@ class ReadinessTest {
   }
 
   @Test
-  void a_restarted_member_that_has_a_leader_is_not_ready_before_it_has_applied_what_it_missed() {
+  void a_restarted_member_is_ready_only_after_applying_the_missed_entries() {
     awaitReady();
     cluster.crash(follower);
     cluster.commit(leader);

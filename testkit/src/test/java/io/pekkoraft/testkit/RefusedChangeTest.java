@@ -36,7 +36,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_change_whose_last_entry_is_not_committed_in_time_is_unknown_also_when_asked_again() {
+  void a_change_and_its_retry_are_unknown_while_the_last_entry_is_uncommitted() {
     cluster.commit(leader);
     Configuration all = cluster.configuration();
     Configuration two = all.without(NodeId.of(one));
@@ -55,7 +55,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_replacement_that_has_removed_the_old_voter_is_not_refused() {
+  void a_half_finished_replacement_is_reported_as_unknown_rather_than_refused() {
     cluster.commit(leader);
     cluster.crash(one);
     cluster.wipe(one);
@@ -68,7 +68,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_removal_that_needs_a_member_with_a_hung_disk_is_refused_and_writes_go_on() {
+  void a_removal_is_refused_if_the_new_majority_would_depend_on_a_hung_disk() {
     cluster.commit(leader);
     cluster.holdWrites(other);
     cluster.commit(leader);
@@ -90,7 +90,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_disk_that_hung_while_the_group_was_idle_is_noticed_before_a_removal_needs_it() {
+  void a_removal_is_refused_if_a_remaining_followers_disk_hung_while_idle() {
     cluster.commit(leader);
     cluster.elapse(5_000);
     cluster.holdWrites(other);
@@ -99,7 +99,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_removal_is_refused_if_the_idle_disk_of_the_leader_hangs_and_is_needed() {
+  void a_removal_is_refused_if_the_leaders_disk_hung_while_idle() {
     cluster.commit(leader);
     cluster.elapse(5_000);
     cluster.holdWrites(leader);

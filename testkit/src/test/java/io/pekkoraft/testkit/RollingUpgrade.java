@@ -28,7 +28,7 @@ final class RollingUpgrade {
     this.random = new SplittableRandom(seed * 37 + 4);
   }
 
-  /** Returns whether a seed includes an upgrade, which uses a separate random generator. */
+  /** Returns whether the seed's run includes an upgrade. */
   static boolean isIn(long seed) {
     return seed % ONE_OF == 0;
   }

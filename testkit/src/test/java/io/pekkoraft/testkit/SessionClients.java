@@ -23,7 +23,7 @@ final class SessionClients {
   private static final int MOST_WAITING = 4;
   private static final long MILLI = 1_000_000;
 
-  /** The start of a range of operation ids that no other client uses, and that start no timers. */
+  /** The first operation id in runs without timers. No other client uses this range of ids. */
   private static final long FIRST_OPERATION = 1L << 40;
 
   private final Simulator simulation;
@@ -50,7 +50,7 @@ final class SessionClients {
     return seed % ONE_OF == 0 || seed % ONE_OF_WITH_TIMERS == 0 || besideReaders(seed);
   }
 
-  /** Selects a quarter of the seeds with continuous reads, which also get sessions and timers. */
+  /** Returns true for a quarter of the seeds that have continuous reads. These seeds also get sessions and timers. */
   private static boolean besideReaders(long seed) {
     return Plan.reads(seed) && seed % 32 == 30;
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit;
 
-/** A simulated machine that runs a session, with or without a member. */
+/** A simulated machine that runs a coordination session. It may also run a Raft member. */
 interface SessionMachine {
 
   String name();

@@ -7,16 +7,13 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A copy of a member runs briefly, and the peers mistake it for the original. The original has
- * never restarted.
- */
+/** A second process briefly runs on a copy of a member's data, and the peers mistake it for a restart of that member. The original process keeps running throughout. */
 class ShortLivedCopyTest {
   private final Cluster cluster = Cluster.of(3);
 
   @ParameterizedTest
   @ValueSource(ints = {3, 30, 300, 3000})
-  void the_member_is_counted_again_without_a_restart_and_keeps_its_disk(int copyRunsMillis) {
+  void the_original_counts_towards_the_majority_again_and_keeps_its_data(int copyRunsMillis) {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.awaitConverged();

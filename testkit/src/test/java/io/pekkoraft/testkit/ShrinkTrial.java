@@ -5,10 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A trial for mutants that runs one seed, and shrinks the run if it fails. Loaded by name, see
- * {@code Trial}.
- */
+/** Runs one seed for a mutation test, and shrinks the run if it fails. {@code Trial} loads this class by name. */
 public final class ShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(9);
 

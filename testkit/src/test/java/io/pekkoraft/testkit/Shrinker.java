@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * time for as long as the same invariant is violated.
  */
 final class Shrinker {
-  /** The target size of a run, which is small enough to read. */
+  /** The target number of events. A run of this size is short enough to read. */
   static final long FEW_EVENTS = 200;
 
   private static final int MOST_CHANCES = 200;
@@ -199,10 +199,7 @@ final class Shrinker {
     }
   }
 
-  /**
-   * A step may matter only because removing it changes the later random delays. So the last steps
-   * are tried right after the first election, with many other delays.
-   */
+  /** Tries only the last steps, right after the first election and with many different random delays. An earlier step may seem necessary only because removing it changes the later delays. */
   private void lastStepsAlone() {
     Plan plan = best.plan();
     int all = plan.steps().size();

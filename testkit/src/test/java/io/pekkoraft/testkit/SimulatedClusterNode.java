@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The production {@link NodeAgent} in one run of a process, on a model of Pekko Cluster. The model
- * gossips its members, and removes a downed member without waiting for the others to agree.
- */
+/** Runs the production {@link NodeAgent} of one process on a model of Pekko Cluster. The model gossips the membership, and removes a downed node without waiting for the others to agree. */
 final class SimulatedClusterNode implements ClusterPort {
   private enum Status {
     MEMBER,
@@ -95,7 +92,7 @@ final class SimulatedClusterNode implements ClusterPort {
     return handledNanos;
   }
 
-  /** Returns whether the node still has shards, and no pause explains why they were not stopped. */
+  /** Returns whether the node still runs its work, although no process pause prevented it from stopping. */
   boolean hasFailedToStop() {
     return hasWork && !machine.isPaused() && machine.pausedNanos() < handledNanos;
   }

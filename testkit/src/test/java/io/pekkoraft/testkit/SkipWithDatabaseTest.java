@@ -81,7 +81,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void a_command_that_the_databases_committed_just_before_a_crash_is_not_skipped() {
+  void a_skip_is_refused_if_the_databases_committed_the_command_before_a_crash() {
     long index = command();
     cluster.members().forEach(this::crashAfterCommit);
     lead("a");
@@ -110,7 +110,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void a_command_that_the_databases_are_about_to_commit_is_not_skipped() {
+  void a_skip_is_refused_if_the_databases_are_about_to_commit_the_command() {
     cluster.members().forEach(cluster::holdStateMachine);
     long index = command();
     cluster.members().forEach(this::askForSnapshot);

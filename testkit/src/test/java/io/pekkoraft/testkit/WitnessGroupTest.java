@@ -60,7 +60,7 @@ class WitnessGroupTest {
   }
 
   @Test
-  void the_group_goes_on_without_its_full_follower_and_then_waits_for_the_newest_log() {
+  void a_full_member_is_not_elected_if_the_witness_has_a_newer_log() {
     String leader = cluster.awaitLeader();
     String follower = other(leader);
     cluster.commit(leader);
@@ -78,7 +78,7 @@ class WitnessGroupTest {
   }
 
   @Test
-  void a_leader_that_is_killed_before_its_flush_is_elected_again_without_the_other_full_member() {
+  void the_witness_reelects_a_leader_that_crashed_before_its_flush() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.crash(other(leader));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command {@code raft} in an application with several groups. */
+/** Tests the {@code raft} command against an application with several groups. */
 @Tag("slow")
 class AllGroupsToolTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -95,7 +95,7 @@ class AllGroupsToolTest {
   void the_tool_and_the_status_page_find_a_member_at_its_new_address() {
     RaftGroup first = start("a", systems.members("a")).start("counter", new Counter());
     start("b", JOINS + systems.members("a", "b")).start("counter", new Counter());
-    Systems.awaitVoter(first, "b"); // Now the log has its address.
+    Systems.awaitVoter(first, "b"); // The log now contains b's old address.
     systems.kill("a");
     systems.kill("b");
     systems.move("b");
@@ -135,7 +135,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void add_covers_the_groups_formed_on_all_nodes_regardless_of_their_names() {
+  void add_applies_to_a_group_of_any_name_unless_it_was_formed_on_selected_nodes() {
     PekkoRaft a = start("a", systems.members("a"));
     a.start("order", new Counter());
     a.start("order-placement", new Counter());
@@ -148,7 +148,7 @@ class AllGroupsToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"remove c", "replace c b"})
-  void a_member_also_leaves_the_groups_that_the_asked_process_does_not_run(String command) {
+  void a_member_is_removed_from_a_group_even_if_the_contacted_node_does_not_run_it(String command) {
     List<RaftMember> tenant = new ArrayList<>();
     for (String id : List.of("a", "b", "c")) {
       PekkoRaft raft = start(id, COORDINATION + systems.members("a", "b", "c"));
@@ -188,7 +188,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void a_process_with_one_group_removes_a_dead_member_from_the_groups_of_the_others() {
+  void remove_covers_remote_groups_even_if_the_contacted_node_runs_only_one_group() {
     RaftMember own = start("a", "").start(counterOn("counter", "a"));
     List<RaftMember> members = new ArrayList<>(List.of(own));
     for (String id : List.of("b", "c", "d")) {
@@ -219,7 +219,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void another_application_at_a_listed_address_keeps_its_members() {
+  void remove_does_not_affect_another_application_at_a_configured_address() {
     RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
     PekkoRaft other = start("b", systems.members("b"));
     for (RaftMember member :
@@ -315,7 +315,7 @@ class AllGroupsToolTest {
     awaitSettled(journal, 3);
     awaitHealth("5 of 5 groups are healthy");
 
-    // The process that is asked lacks one of the partitions.
+    // The tool contacts node a, which stores only three of the four partitions.
     for (int n = 0; n < 4; n++) {
       assertDone("leads", "members", "--group", "journal-" + n + "-of-4");
     }
@@ -323,7 +323,7 @@ class AllGroupsToolTest {
     assertLearnerIsRefused("add", "d", "--learner");
     assertLearnerIsRefused("replace", "c", "d", "--learner");
 
-    // One of the replicas of d can only move to c.
+    // One of d's replicas can only move to c, so d cannot be drained while c is down.
     systems.kill("c");
     Result early = raft("remove", "d", "--wait", "3");
     assertThat(early.text()).contains("partly done: d still stores [jou", "repeat");
@@ -347,7 +347,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void with_join_a_placed_journal_is_formed_and_a_dead_node_is_retired_and_removed() {
+  void in_join_mode_init_forms_a_journal_and_remove_retires_a_dead_storage_node() {
     String placed =
         """
         include classpath("pekko-raft-journal.conf")
@@ -367,7 +367,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void with_join_the_asked_process_removes_itself_from_all_groups() {
+  void in_join_mode_the_contacted_node_can_remove_itself_from_all_groups() {
     for (String id : List.of("a", "b", "c", "d")) {
       start(id, JOINS + COORDINATION).start("counter", new Counter());
     }
@@ -386,7 +386,7 @@ class AllGroupsToolTest {
         placement);
   }
 
-  /** The tool can find an actor system by its port only if Pekko logs warnings. */
+  /** Starts a node at log level WARNING, which the tool needs to find an actor system by its port. */
   private PekkoRaft start(String id, String settings) {
     ActorSystem<Void> system = systems.start(id, settings + "pekko.loglevel = WARNING");
     running.put(id, system);

@@ -39,7 +39,7 @@ class DamagedFileTest {
   private static final SimulatedStorageProvider DISK = new SimulatedStorageProvider();
   private static final Path DATA = Path.of("/data");
 
-  /** Enough commands for a snapshot of the group 'counter'. The group 'other' has no snapshot. */
+  /** Enough commands to trigger a snapshot of the group 'counter'. The group 'other' has no snapshot. */
   private static final int COMMANDS = 30;
 
   /** Actions that the next starting process runs before it opens any file. */
@@ -77,7 +77,7 @@ class DamagedFileTest {
     return cluster;
   }
 
-  /** Restarts node a, so that its file deletions are durable and the files are no longer listed. */
+  /** Restarts node a and syncs its disk, so that deleted files are no longer listed. */
   private static void settleFiles(ApplicationCluster cluster) {
     cluster.elapse(Duration.ofSeconds(1));
     cluster.crash("a");

@@ -14,18 +14,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The idle remote clients of many sleeping groups, in real processes. {@code -Draft.groups} sets
- * the number of groups, which is 1,000 by default. {@code ManyGroupsBenchmark} measures what they
- * cost.
- */
+/** Tests idle remote clients of many sleeping groups, in real processes. {@code -Draft.groups} sets the number of groups, which is 1,000 by default. {@code ManyGroupsBenchmark} measures the clients' resource usage. */
 @Tag("extended")
 @Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class IdleClientsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
 
-  /** In this time without a call, a client closes its session and then polls at least once. */
+  /** Long enough for an idle client to close its session and then poll at least once. */
   private static final Duration IDLE = Duration.ofSeconds(90);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

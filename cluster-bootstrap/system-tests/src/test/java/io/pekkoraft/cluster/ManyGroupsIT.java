@@ -16,10 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Many groups of three in three real processes. {@code -Draft.groups} sets their number, which is
- * 1,000 by default, and must be above 32. {@code ManyGroupsBenchmark} measures what they cost.
- */
+/** Runs many three-member groups in three real processes. {@code -Draft.groups} sets the number of groups, which is 1,000 by default and must be above 32. {@code ManyGroupsBenchmark} measures their resource usage. */
 @Tag("extended")
 @Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -27,7 +24,7 @@ class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
   private static final int BUSY_GROUPS = 64;
 
-  /** About three times what the benchmark measures on two slow cores. */
+  /** The time limit for a failover: about three times the benchmark's result on two slow cores. */
   private static final Duration FAILOVER = Duration.ofSeconds(10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -40,7 +37,7 @@ class ManyGroupsIT {
       processes.awaitComplete(1);
       long heapOfOne = processes.sum("heap", 1);
       processes.awaitComplete(GROUPS);
-      // A few are always awake, because each group wakes once in a sleep cycle.
+      // A few members are always awake, because each sleeping group wakes periodically.
       processes
           .await("nine in ten members sleep")
           .until(() -> processes.sum("asleep", GROUPS), asleep -> asleep >= GROUPS * 3L * 9 / 10);
@@ -59,7 +56,7 @@ class ManyGroupsIT {
   }
 
   @Test
-  void a_burst_of_writes_to_all_sleeping_groups_after_a_kill_is_confirmed() throws Exception {
+  void sleeping_groups_confirm_a_burst_of_writes_after_a_kill() throws Exception {
     writeToAllAfterKill(Kind.SLEEPING);
   }
 
@@ -91,7 +88,7 @@ class ManyGroupsIT {
     }
   }
 
-  /** Starts all groups, writes to them and leaves them idle before the kill. */
+  /** Writes to all groups, lets them idle, and then kills the process that leads the most groups. */
   private static void killLeaderOfMost(GroupProcesses processes) throws InterruptedException {
     processes.awaitLeaders(GROUPS);
     assertThat(processes.sum("write", GROUPS)).isPositive();

@@ -146,10 +146,7 @@ class RemoteToolTest {
     }
   }
 
-  /**
-   * The groups sleep to keep the test stable. After a pause of two seconds, an awake member is
-   * reported as degraded until its next heartbeat, whereas a sleeping member is not.
-   */
+  /** Lets the groups sleep, so that a JVM pause cannot fail the test. After a pause of two seconds, an awake member would be reported as degraded until its next heartbeat. */
   @Test
   void the_groups_command_summarizes_many_groups_and_lists_unhealthy_ones_first() {
     try (Systems systems = new Systems(temp, "a")) {

@@ -45,10 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The current build opens the data directories of three crashed nodes of earlier releases. {@code
- * src/test/compatibility/StoredData.java} created the directories and shows their contents.
- */
+/** Checks that the current build opens data directories written by earlier releases. Each release has the directories of three crashed nodes. See {@code src/test/compatibility/StoredData.java}, which created them, for their contents. */
 @Tag("slow")
 class StoredDataTest {
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -58,7 +55,7 @@ class StoredDataTest {
   /** Compares terms, votes, members and chain hashes with the release's own dump. */
   @ParameterizedTest
   @EnumSource
-  void every_event_and_snapshot_is_read_as_by_the_release(Release release) throws IOException {
+  void events_and_snapshots_match_the_dump_of_the_release(Release release) throws IOException {
     release.unpack("nodes.zip", temp);
     for (String id : IDS) {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -163,7 +160,7 @@ class StoredDataTest {
 
       RaftGroup d = groups.get(3);
       Systems.await("a is removed", () -> remove(d, "a"));
-      // The other two are a majority, so the leader's answer can reach d before the entry does.
+      // Nodes b and c are a majority, so d may get the reply before it gets the entry.
       Systems.await("d knows it", () -> configuration(d).member(NodeId.of("a")) == null);
       assertThat(configuration(d).members())
           .extracting(member -> member.id().value())

@@ -34,16 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The present build opens data directories and backups that a release wrote, with sessions, timers,
- * effects, structures and a changed membership. {@code src/test/compatibility/StoredGroups.java}
- * made them, and shows what they hold.
- */
+/** Checks that the current build opens data directories and backups written by earlier releases. The data includes sessions, timers, effects, structures and a membership change. It was created by {@code src/test/compatibility/StoredGroups.java}. */
 @Tag("slow")
 class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Everything was written twice: before and after node d took its snapshot. */
+  /** Each item exists under both names: "early" was written before node d's snapshot, "late" after it. */
   private static final List<String> NAMES = List.of("early", "late");
 
   private final Set<String> effects = ConcurrentHashMap.newKeySet();
@@ -58,7 +54,7 @@ class StoredGroupsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void each_member_has_everything_whether_it_was_in_a_snapshot_or_in_the_log(Release release)
+  void each_member_recovers_the_full_state_from_its_snapshot_and_log(Release release)
       throws IOException {
     release.unpack("groups.zip", temp);
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
@@ -66,7 +62,7 @@ class StoredGroupsTest {
       for (Node node : nodes) {
         checkState(node);
         checkKeyLimit(node, release);
-        checkWhatLastingSessionsHold(node.shared());
+        checkResourcesOfOpenSessions(node.shared());
         for (RaftGroup group : List.of(node.group(), node.orders())) {
           assertThat(get(group.status()).configuration().voters())
               .extracting(member -> member.id().value())
@@ -130,11 +126,7 @@ class StoredGroupsTest {
     }
   }
 
-  /**
-   * Since 0.4.0, the baselines store a size limit for idempotency keys. Their keys fill less than a
-   * quarter of the configured 2 MiB, so that setting takes effect only if the group has read the
-   * stored limit.
-   */
+  /** Checks that the group has read the size limit for idempotency keys, which is stored since 0.4.0. The keys fill less than a quarter of the configured 2 MiB, so a group without a stored limit would keep its initial limit instead of adopting the setting. */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;
     Systems.await(
@@ -144,7 +136,7 @@ class StoredGroupsTest {
                 .anyMatch(queue -> queue.name().equals(KeyRoom.QUEUE) && queue.limit() == limit));
   }
 
-  private static void checkWhatLastingSessionsHold(RaftStructures shared) {
+  private static void checkResourcesOfOpenSessions(RaftStructures shared) {
     for (String name : NAMES) {
       assertThat(answer(() -> shared.lock(name).owners(TIMEOUT))).hasSize(1);
       assertThat(answer(() -> shared.semaphore(name + " permits", 3).owners(TIMEOUT))).hasSize(2);

@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Release 0.2.0 has left these data directories stuck at a command which Jackson cannot read.
- * {@code src/test/compatibility/StuckGroup.java} made them.
- */
+/** Upgrades a group that got stuck under release 0.2.0, because Jackson cannot read one of its commands. {@code src/test/compatibility/StuckGroup.java} created the data directories. */
 @Tag("slow")
 class StuckGroupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code raft} as a process that has an application's resources on its class path. */
+/** Runs {@code raft} in its own process, with an application's resources on the class path. */
 @Tag("slow")
 class ToolInApplicationTest {
   private static final String APPLICATION =

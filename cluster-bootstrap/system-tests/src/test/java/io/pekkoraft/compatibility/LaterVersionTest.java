@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/**
- * Detects outdated patches early, because {@link MixedVersionsIT}, which uses them, rarely runs.
- */
+/** Checks that the source patches of {@link LaterVersion} still apply. {@link MixedVersionsIT} needs them, but runs too rarely to detect an outdated patch early. */
 class LaterVersionTest {
   @Test
   void the_patches_apply_to_the_current_source() throws IOException {

@@ -32,15 +32,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * these types, but treats additions as compatible.
  *
  * <p>A sealed type that was released with an internal case may gain further internal cases, because
- * a program that keeps to the API cannot name all of its cases.
+ * users of the public API cannot write an exhaustive switch over it.
  */
 class OfferedTypesTest {
   private static final String INTERNAL_CASES = "internal cases";
 
-  /**
-   * Records that 0.3.0 gave more components. Their constructors and accessors work, but a record
-   * has only one pattern, so this cannot be repaired.
-   */
+  /** Records that gained components in 0.3.0. Their old constructors and accessors still work, but old record patterns no longer compile, and that cannot be fixed. */
   private static final List<String> RECORDS_GROWN_IN_0_3_0 =
       List.of(
           "api.Effect",
@@ -49,7 +46,7 @@ class OfferedTypesTest {
           "rules.AutopilotSettings",
           "structures.RaftMap$Entries");
 
-  /** Messages of the protocol, which 0.3.0 gave more cases. */
+  /** Sealed protocol message types that gained cases in 0.3.0. */
   private static final List<String> MESSAGES_GROWN_IN_0_3_0 =
       List.of("message.NodeCommand", "message.NodeCommand$Timeout", "message.PeerMessage");
 
@@ -94,7 +91,7 @@ class OfferedTypesTest {
 
   @ParameterizedTest
   @EnumSource
-  void records_sealed_types_and_enums_have_the_parts_of_the_release(Release release)
+  void released_records_sealed_types_and_enums_are_unchanged(Release release)
       throws Exception {
     Map<String, List<String>> released = partsByType(release);
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);

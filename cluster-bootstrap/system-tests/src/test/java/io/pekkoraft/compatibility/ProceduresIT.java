@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Replaces a member of a 0.3.0 cluster with placed partitions, using the current manual and {@code
- * raft} tool, and then kills one more node. The carts sample cannot run on that release.
- */
+/** Replaces a member of a 0.3.0 cluster by following the current manual with the current {@code raft} tool, and then kills one more node. Each journal partition has three replicas. The nodes run {@link ProceduresNode}, because the carts example does not run on 0.3.0. */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {
@@ -73,7 +70,7 @@ class ProceduresIT {
   }
 
   @Test
-  void the_tool_replaces_a_member_of_an_older_release_with_placed_partitions() throws Exception {
+  void the_tool_replaces_a_storage_node_that_runs_an_older_release() throws Exception {
     start("abc", "abc");
     add("1", "1");
 

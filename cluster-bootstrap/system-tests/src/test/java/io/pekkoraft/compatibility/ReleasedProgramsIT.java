@@ -94,7 +94,7 @@ class ReleasedProgramsIT {
     return Release.since(Release.V0_4_0);
   }
 
-  /** Before 0.3.0 the inventory imports {@code pekko-raft-parent} as its BOM. */
+  /** Also covers {@code pekko-raft-parent}, which the inventory example imported as its BOM before 0.3.0. */
   @ParameterizedTest
   @MethodSource("projectsWithTests")
   void a_project_passes_its_tests(Release release, String name) throws IOException {
@@ -125,7 +125,7 @@ class ReleasedProgramsIT {
 
   @ParameterizedTest
   @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
-  void the_application_of_spring_boot_counts_a_visitor(Release release) throws IOException {
+  void the_spring_boot_application_counts_a_visitor(Release release) throws IOException {
     Path project = project(release, "spring-boot");
     maven(project, "package");
     int port = FreePorts.take();
@@ -154,7 +154,7 @@ class ReleasedProgramsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"pekko-raft-journal", "pekko-raft-scala-journal_2.13"})
-  void the_entity_that_depends_on_the_journal_as_a_pom_counts_a_visitor(String artifact)
+  void an_entity_counts_a_visitor_when_the_journal_is_a_pom_dependency(String artifact)
       throws IOException {
     runWithOneDependency(
         Release.V0_3_0,
@@ -186,7 +186,7 @@ class ReleasedProgramsIT {
         "-Drelease.resources=journal/resources");
   }
 
-  /** Builds the project of the release's {@code bin/release}, which takes properties. */
+  /** Builds and runs the example that {@code bin/release} uses. The properties select its dependency. */
   private void runWithOneDependency(Release release, String main, String... properties)
       throws IOException {
     Path project = project(release, "release");
@@ -268,10 +268,7 @@ class ReleasedProgramsIT {
     return project.substring(project.lastIndexOf('/') + 1);
   }
 
-  /**
-   * Copies the projects out of a release, because one may use the sources of another. Returns the
-   * one whose name matches the pattern, with the present version of pekko-raft.
-   */
+  /** Returns the example project whose name matches the pattern, changed to use the current version of pekko-raft. Exports all projects of the release, because one may use the sources of another. */
   private Path project(Release release, String pattern) throws IOException {
     List<String> paths = new ArrayList<>(projects(release));
     List<String> named = paths.stream().filter(path -> name(path).matches(pattern)).toList();

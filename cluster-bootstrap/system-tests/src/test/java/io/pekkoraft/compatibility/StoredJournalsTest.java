@@ -41,11 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The present build opens the data directories and restores the backups of a partitioned and of a
- * placed journal that a release wrote. {@code src/test/compatibility/StoredJournals.java} made
- * them, and shows what they hold.
- */
+/** Checks that the current build opens the data directories and restores the backups of journals written by earlier releases. The "partitioned" journal stores every partition on all nodes, and the "placed" journal stores each on three of five nodes. {@code src/test/compatibility/StoredJournals.java} created the data. */
 @Tag("slow")
 class StoredJournalsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -54,7 +50,7 @@ class StoredJournalsTest {
   private static final List<String> FOUNDERS = List.of("a", "b", "c");
   private static final String SETTINGS = Shop.SETTINGS + "pekko-raft.node.cluster = stored\n";
 
-  /** Everything was written twice: before and after node a took its snapshots. */
+  /** Each item exists under both names: "early" was written before node a's snapshots, "late" after them. */
   private static final List<String> NAMES = List.of("early", "late");
 
   private static final List<String> CUSTOMERS = List.of("ann", "bob", "Jürgen", "dora");
@@ -93,7 +89,7 @@ class StoredJournalsTest {
       List<Node> nodes =
           FOUNDERS.stream().map(id -> new Node(systems.start(id, SETTINGS + cluster))).toList();
       checkContent(nodes);
-      checkThatItGoesOn(nodes.get(1), release);
+      checkThatWorkContinues(nodes.get(1), release);
 
       for (Node node : nodes) {
         Waiting.await("a node lease").until(() -> get(PekkoRaft.get(node.system).health()).ready());
@@ -106,7 +102,7 @@ class StoredJournalsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void the_log_and_the_backup_know_the_admitted_and_the_expelled_nodes(Release release)
+  void the_log_and_the_backup_record_admitted_and_expelled_nodes(Release release)
       throws IOException {
     release.unpack(PARTITIONED, temp);
     restore("backups/coordination.backup");
@@ -114,7 +110,7 @@ class StoredJournalsTest {
     checkClusterNodes("a", "b", "c");
   }
 
-  /** Runs the table as a group of the application, so that no arbiter changes it. */
+  /** Checks the stored Cluster nodes. The coordination table runs as an ordinary group, so that downing does not change it. */
   private void checkClusterNodes(String... ids) throws IOException {
     String settings = "pekko-raft { node.cluster = stored, coordination.group = unused }";
     List<String> stored = stored("cluster-nodes");
@@ -159,7 +155,7 @@ class StoredJournalsTest {
       assertThat(placement.isSettled()).isTrue();
       assertThat(nodes.stream().flatMap(node -> RaftJournal.get(node.system).members().stream()))
           .hasSize(6);
-      checkThatItGoesOn(nodes.get(4), release);
+      checkThatWorkContinues(nodes.get(4), release);
     }
   }
 
@@ -188,7 +184,7 @@ class StoredJournalsTest {
     try (Systems systems = new Systems(temp, "r")) {
       Node node = new Node(systems.start("r", archive.equals(PLACED) ? placed("r") : SETTINGS));
       checkContent(List.of(node));
-      checkThatItGoesOn(node, release);
+      checkThatWorkContinues(node, release);
     }
   }
 
@@ -199,7 +195,7 @@ class StoredJournalsTest {
     assertThat(code).as(said.toString(UTF_8)).isZero();
   }
 
-  /** A node reads from its own members, so this reads every copy. */
+  /** Reads the data through every node. This checks every replica, because a node reads from its local members. */
   private void checkContent(List<Node> nodes) throws IOException {
     List<String> events = stored("events");
     // The first five events of each cart were deleted, so only its snapshot has those items.
@@ -231,7 +227,7 @@ class StoredJournalsTest {
     assertThat(price.revision()).isEqualTo(wasDeleted ? 3 : 2);
   }
 
-  private void checkThatItGoesOn(Node node, Release release) throws IOException {
+  private void checkThatWorkContinues(Node node, Release release) throws IOException {
     for (String name : NAMES) {
       assertThat(get(node.stock.askOnce(name, Duration.ofDays(1), new Shop.Deliver(name, 2))))
           .as("the reply that was stored")
@@ -251,7 +247,7 @@ class StoredJournalsTest {
     assertThat(addToCart(node, "ann-early", "new")).hasSize(13).endsWith("new");
     node.system.systemActorOf(projection.behavior(), "shipping", Props.empty());
     checkThatOnlyLaterEventsAreHandled(handled);
-    if (release != Release.V0_3_0) { // which could not pause a projection
+    if (release != Release.V0_3_0) { // 0.3.0 could not pause a projection.
       checkThatThePausedProjectionResumes(node);
     }
   }

@@ -39,11 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Members of a release run beside members of the present build, and are upgraded one by one. The
- * release is built from the Git history. The newest one is tested in continuous integration, and
- * the older ones only in the third tier.
- */
+/** Runs members of a release together with members of the current build, and upgrades them one by one. The release is built from the Git history. CI tests the newest release, and the extended tests cover the older ones. */
 class UpgradeIT {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
@@ -55,7 +51,7 @@ class UpgradeIT {
   /** With the current timeouts, a silent node is expelled only long after this time. */
   private static final Duration WITHIN_NEW_TIMES = Duration.ofSeconds(25);
 
-  /** The rounds that each process completes between two steps, enough to fill the retained log. */
+  /** The number of workload rounds that each process completes between two upgrade steps. It is enough to trigger log compaction. */
   private static final int ROUNDS = 10;
 
   private static final String PRESENT = Program.CLASS_PATH;
@@ -137,11 +133,7 @@ class UpgradeIT {
     upgradeMembers(classPath(release));
   }
 
-  /**
-   * The members and a client of each version write, count, lock and watch ({@link
-   * UpgradedApplication}). Each version leads the other one for a while. The log is short, so a
-   * member that returns needs a snapshot from the other version.
-   */
+  /** Upgrades the members while they and one client of each version run {@link UpgradedApplication}. Both versions take a turn as leader. Few log entries are retained, so a restarted member needs a snapshot from the other version. */
   private void upgradeMembers(String previous) throws Exception {
     for (String id : ALL) {
       start(id, id.equals("new-client") ? PRESENT : previous);
@@ -208,11 +200,7 @@ class UpgradeIT {
     checkCarts(0);
   }
 
-  /**
-   * An arbiter of 0.3.0 expels a silent node after 1.6 s. While any voter runs that version,
-   * upgraded nodes must therefore stop their entities within that time. An upgraded arbiter applies
-   * the longer timeout to nodes of both versions.
-   */
+  /** In 0.3.0, the coordination leader expels a silent node after 1.6 s. While any voter runs that version, an upgraded node that loses contact must therefore stop its entities within that time. An upgraded leader uses the new, longer timeout for nodes of both versions. */
   @Test
   @Tag("extended")
   void nodes_keep_the_downing_timeouts_of_0_3_0_until_the_last_voter_is_upgraded()
@@ -291,7 +279,7 @@ class UpgradeIT {
         .count();
   }
 
-  /** Each expelled process may have added one item without receiving the confirmation. */
+  /** Checks that the carts hold all confirmed items, plus at most one unconfirmed item per expelled process. */
   private void checkCarts(int expulsions) throws IOException, InterruptedException {
     pauseAll();
     process("a").process().tell("read");
@@ -361,7 +349,8 @@ class UpgradeIT {
     write("b");
     awaitAll("sleep without a", ASLEEP);
 
-    // The others still assume that node a supports sleep, and may send it unreadable wake-ups.
+    // Downgrade node a. The others still assume that it supports sleep, and may send it
+    // wake-up messages that it cannot decode.
     start("a", previous);
     requireAwakeUnder("b");
     write("a");
@@ -374,7 +363,7 @@ class UpgradeIT {
     return running.values().stream().anyMatch(one -> one.lastStatusHas(LEADS, true));
   }
 
-  /** Checks that no member sleeps during 40 status reports, or ten times {@code sleep.after}. */
+  /** Checks that no member sleeps during 40 status reports, which take ten times as long as {@code sleep.after}. */
   private void requireAwakeUnder(String leader) throws InterruptedException {
     awaitAll("are ready", READY);
     MEMBERS.forEach(id -> process(id).process().tell("leader " + leader));

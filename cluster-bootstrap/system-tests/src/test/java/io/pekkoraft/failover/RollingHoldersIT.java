@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A rolling restart of three real members, each of which holds a lock and leads a latch when it
- * gets SIGTERM. At least one of them also leads the group then. The test checks a time, so it needs
- * an idle machine:
+ * Tests a rolling restart of three member processes. Each holds a lock and a leader latch when it
+ * gets SIGTERM, and at least one is also the Raft leader at that moment. The test measures real
+ * time, so it needs an idle machine:
  *
  * <pre>mvn -pl :system-tests -am verify -Dtest=None -Dit.test=RollingHoldersIT</pre>
  */
@@ -34,7 +34,7 @@ class RollingHoldersIT {
   private final List<Integer> ports = FreePorts.take(IDS.size());
   private final Map<String, ChildProcess> processes = new HashMap<>();
 
-  /** When a process last reported something, by its id and the kind of the report. */
+  /** The time of the latest report, keyed by process id and report kind. */
   private final Map<String, Long> reported = new ConcurrentHashMap<>();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -14,11 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Fills a journal with {@code -Draft.journal.ids=10000000} ids, which makes 10 GB, and lets it grow
- * to three members with 512 MiB of heap each. It needs four times that size on disk. A process
- * ends, and so fails the test, if one of its requests fails or its heap is full.
- */
+/** Fills a one-member journal, and then adds two members. Each has 512 MiB of heap. {@code -Draft.journal.ids=10000000} produces 10 GB of data, and the test needs four times that much disk space. The test fails if a request fails or a process runs out of heap. */
 @Tag("extended")
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "raft.journal.ids", matches = "\\d+")
@@ -31,7 +27,7 @@ class LargeJournalIT {
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void a_history_larger_than_the_heap_is_restarted_copied_and_read() throws Exception {
+  void a_journal_larger_than_the_heap_restarts_replicates_and_serves_reads() throws Exception {
     LargeJournal journal = new LargeJournal(IDS);
     try (var a = new LargeJournalProcess(directory, "a", null);
         var b = new LargeJournalProcess(directory, "b", a);

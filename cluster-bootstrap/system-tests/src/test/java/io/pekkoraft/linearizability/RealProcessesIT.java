@@ -108,7 +108,7 @@ class RealProcessesIT {
       Waiting.letPass(Duration.ofMillis(random.nextLong(100, 1_000)));
       long before = clients.acknowledged();
       faults.strike(round);
-      // Usually wait for progress, because a group that serves nothing can violate nothing.
+      // Usually wait for progress, because only completed operations can reveal a violation.
       if (random.nextInt(4) > 0) {
         clients.awaitProgress(before + PROGRESS);
       }

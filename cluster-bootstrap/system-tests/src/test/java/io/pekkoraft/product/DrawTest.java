@@ -44,7 +44,7 @@ class DrawTest {
   }
 
   @Test
-  void a_mix_that_no_run_can_have_is_refused() {
+  void an_impossible_mix_of_features_is_rejected() {
     Map.of(
             "THREE_MEMBERS,VOTER,typo", "no seed can draw 'typo'",
             "THREE_MEMBERS,VOTER,entities", "entities needs JOURNAL",

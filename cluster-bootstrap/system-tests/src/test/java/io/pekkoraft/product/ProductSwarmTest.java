@@ -35,7 +35,7 @@ class ProductSwarmTest {
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
   private static final int THREADS = Integer.getInteger("raft.threads", 1);
 
-  /** Fewer seeds may miss a rare situation by chance. */
+  /** The minimum number of seeds for checking that every situation occurred. Fewer may miss a rare one by chance. */
   private static final int SEEDS_FOR_SITUATIONS = 500;
 
   @Test
@@ -85,22 +85,22 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
-  void a_sole_founder_that_loses_its_disk_returns_to_a_partition_that_was_repaired() {
+  void a_sole_founder_rejoins_a_repaired_partition_after_losing_its_disk() {
     String features =
         "GROWN_FROM_ONE,NO_FOURTH,JOURNAL,commands,repair of a partition,unreachable replacement";
-    runUntilTheStoryHas("(?s)is to be repaired.*a leads a second group", features);
+    runUntilReportMatches("(?s)is to be repaired.*a leads a second group", features);
   }
 
   @Test
   @Tag("sweep")
-  void a_group_that_is_recovered_from_several_directories_begins_with_the_survivors_store() {
-    runUntilTheStoryHas(
+  void a_recovery_from_several_directories_uses_the_survivors_store() {
+    runUntilReportMatches(
         "(?s)recover from \\[\\w, \\w](?!.*(is refused|the operator restarts))",
         "THREE_MEMBERS,VOTER,DURABLE_STATE,commands,reads,lost majority");
   }
 
-  /** Tries seeds until one reaches a situation. All of them have to pass. */
-  private static void runUntilTheStoryHas(String regex, String features) {
+  /** Runs seeds until the report of one matches the pattern. Every run must pass. */
+  private static void runUntilReportMatches(String regex, String features) {
     Pattern situation = Pattern.compile(regex);
     for (long seed = 0; seed < 100; seed++) {
       Run.Result result = Run.of(Mix.parse(seed, features));

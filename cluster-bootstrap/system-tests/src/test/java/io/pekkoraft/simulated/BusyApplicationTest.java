@@ -105,7 +105,7 @@ class BusyApplicationTest {
   }
 
   @Test
-  void a_node_keeps_its_lease_and_a_leader_its_leadership() {
+  void a_node_keeps_its_lease_and_the_leader_does_not_change() {
     List<String> addresses =
         cluster.names().stream().map(name -> cluster.machine(name).address().toString()).toList();
     StandInClusterNode node =

@@ -37,10 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Three simulated processes, of which only {@code a} has a member. The test places the instances as
- * Sharding would. Their mailboxes are not gated, so a replaced instance keeps running.
- */
+/** Tests fencing in three simulated processes, of which only {@code a} has a member. The test spawns the actors itself, in place of Cluster Sharding. Their mailboxes do not check the node lease, so a replaced actor keeps running. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FencedActorTest {
@@ -142,7 +139,7 @@ class FencedActorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_replaced_projection_that_resumes_commits_duplicates_only_without_fencing(
+  void fencing_prevents_duplicates_when_a_replaced_projection_resumes(
       boolean isFenced) {
     start("include classpath(\"pekko-raft-journal.conf\")\n" + SalesDatabase.SETTINGS);
     startNodeLeases();
@@ -206,7 +203,7 @@ class FencedActorTest {
   }
 
   @Test
-  void an_instance_that_the_database_refuses_restarts_with_a_greater_token() {
+  void an_instance_restarts_with_a_greater_token_when_the_database_rejects_it() {
     start("");
     List<String> failed = new ArrayList<>();
     Behavior<String> seller =
@@ -241,7 +238,7 @@ class FencedActorTest {
   }
 
   @Test
-  void tokens_rise_after_the_group_has_lost_its_data_and_an_actor_waits_for_the_group() {
+  void an_actor_waits_for_a_wiped_group_and_still_gets_a_greater_token() {
     start("");
     spawn("b", system -> recordingItsToken());
     cluster.await("the first token", LIMIT, () -> tokens.size() == 1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The documented example, in a real Pekko Cluster of one node. */
+/** Runs the manual's example of a fenced projection in a real one-node Pekko Cluster. */
 @Tag("slow")
 class FencedDaemonProcessTest {
   private final AtomicInteger sales = new AtomicInteger();
@@ -35,7 +35,7 @@ class FencedDaemonProcessTest {
   @TempDir Path directory;
 
   @Test
-  void a_transaction_that_resumes_after_the_successor_has_read_the_offset_does_not_commit() {
+  void a_frozen_transaction_cannot_commit_once_the_successor_has_read_the_offset() {
     try (SalesDatabase database = new SalesDatabase()) {
       ActorSystem<Void> system = startNode();
       try {
@@ -89,11 +89,7 @@ class FencedDaemonProcessTest {
         ConfigFactory.load(ConfigFactory.parseString(settings + SalesDatabase.SETTINGS)));
   }
 
-  /**
-   * Blocks the second sale's transaction after it has stored its offset, until another transaction
-   * stores an offset. The first sale would prove nothing, because two inserts of the offset row
-   * conflict even without fencing.
-   */
+  /** Blocks the second sale's transaction after it has stored its offset, until another transaction stores an offset. Blocking the first sale would prove nothing: both transactions would insert the offset row, and conflict even without fencing. */
   private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(
         DataSource.class,

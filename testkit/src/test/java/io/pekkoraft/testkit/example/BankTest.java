@@ -61,7 +61,7 @@ class BankTest {
   }
 
   @Test
-  void a_deposit_that_only_a_dead_leader_has_is_forgotten() {
+  void an_uncommitted_deposit_of_a_former_leader_is_discarded() {
     Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.members().forEach(cluster::crash);
     cluster.writeLog("a", 1, List.of("deposit ann 100".getBytes(UTF_8))); // term 1

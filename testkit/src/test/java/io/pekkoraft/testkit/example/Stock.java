@@ -29,10 +29,7 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
   private final MVMap<String, Long> articles;
   private final MVMap<String, byte[]> places;
 
-  /**
-   * Disables H2's automatic commits, by time and by size. Applied commands must reach the disk only
-   * through {@link #commit}.
-   */
+  /** Opens the store with H2's time-based and size-based automatic commits disabled. Applied commands must reach the disk only through {@link #commit}. */
   Stock(Path file) {
     store =
         new MVStore.Builder()

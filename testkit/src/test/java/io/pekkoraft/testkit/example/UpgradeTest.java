@@ -98,7 +98,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_member_that_gets_the_old_state_machine_back_stops_and_the_others_go_on() {
+  void a_downgraded_member_stops_applying_while_the_others_continue() {
     Cluster cluster = upgraded(KIT);
     String leader = cluster.awaitLeader(); // must hand over if it is elected again
     cluster.restart(leader, OldVisitors::new);
@@ -114,7 +114,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_newcomer_that_knows_only_the_old_version_gets_no_vote_until_it_is_upgraded() {
+  void a_new_member_with_the_old_version_becomes_a_voter_only_after_an_upgrade() {
     Cluster cluster = upgraded(KIT);
     String newcomer = cluster.join();
     MembersOperation change = cluster.changeMembers(cluster.awaitLeader(), "a", "b", "c", newcomer);

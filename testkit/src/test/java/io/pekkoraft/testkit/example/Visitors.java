@@ -31,7 +31,7 @@ class Visitors implements StateMachine {
     if (version == 1 || !visitor.equals(last)) {
       count++;
     }
-    if (version > 1) { // a snapshot of version 1 would lose this field
+    if (version > 1) { // version 1 must not set this field, because its snapshots omit it
       last = visitor;
     }
     return Long.toString(count).getBytes(UTF_8);

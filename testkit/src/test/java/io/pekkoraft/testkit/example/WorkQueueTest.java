@@ -79,7 +79,7 @@ class WorkQueueTest {
   }
 
   @RaftTest(stateMachine = WorkQueue.class)
-  void a_command_with_a_key_is_certainly_not_done_at_a_member_that_is_down(Cluster cluster) {
+  void a_command_with_a_key_fails_with_no_leader_if_its_member_is_down(Cluster cluster) {
     String down = cluster.awaitLeader();
     cluster.crash(down);
     byte[] add = "add mail".getBytes(UTF_8);

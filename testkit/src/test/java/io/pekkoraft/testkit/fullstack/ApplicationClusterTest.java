@@ -190,7 +190,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void an_instance_that_acts_after_a_later_one_is_a_violation() {
+  void the_run_fails_if_an_instance_acts_after_its_successor() {
     Instances instances = Instances.of("one");
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster cluster =

@@ -31,7 +31,7 @@ final class FileFaults {
   private final Set<String> struck = new TreeSet<>();
   private final Set<String> wiped = new TreeSet<>();
 
-  /** How often a member was seen to work again between one damage and the next. */
+  /** How often a previously damaged member was working again when it was next damaged. */
   private int withoutLoss;
 
   /** How many of the affected members are working at the end. */
@@ -83,7 +83,7 @@ final class FileFaults {
     }
   }
 
-  /** Waits until the planned damage has occurred, because a wiped disk has nothing to damage. */
+  /** Wipes a member's disk. Any planned damage must occur first, because a wiped disk has nothing to damage. */
   private void wipeSome() {
     List<String> there =
         cluster.names().stream().filter(name -> mayStrike(name) && !wiped.contains(name)).toList();
@@ -99,7 +99,7 @@ final class FileFaults {
     return names.get(random.nextInt(names.size()));
   }
 
-  /** Damages a member's files. Only flushed data can count as lost, so that is recorded first. */
+  /** Damages a member's files. Compares its flushed events before and after, to decide whether data was lost. */
   private boolean damage(String name) {
     Machine machine = cluster.machine(name);
     boolean founded = cluster.disks().look(machine).founded();

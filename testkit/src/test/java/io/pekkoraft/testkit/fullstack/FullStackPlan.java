@@ -84,7 +84,7 @@ record FullStackPlan(
     return new FullStackPlan(seed, number, members, clients, faultMillis, faults);
   }
 
-  /** One line without spaces, as {@link #parse} reads it. */
+  /** Returns the one-line format that {@link #parse} reads. */
   @Override
   public String toString() {
     String kinds =

@@ -77,7 +77,7 @@ class FullStackStorageTest {
   }
 
   @Test
-  void a_leader_whose_flush_fails_steps_down_and_says_why_until_it_is_started_again() {
+  void a_failed_flush_fails_the_leader_until_it_is_restarted() {
     FullStackCluster cluster = FullStackCluster.of(3, 11, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();

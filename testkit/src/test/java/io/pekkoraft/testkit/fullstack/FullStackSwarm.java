@@ -90,7 +90,7 @@ public final class FullStackSwarm {
     return new NumberedCommands(new KeyValueMachine(), isQuick(plan.seed()), version);
   }
 
-  /** In one run of nine all members get a newer state machine, one after the other. */
+  /** One run in nine includes a rolling upgrade of the state machine. */
   private static boolean upgrades(long seed) {
     return seed % 9 == 5;
   }
@@ -105,7 +105,7 @@ public final class FullStackSwarm {
     return seed % 4 == 0 ? new SplittableRandom(~seed) : null;
   }
 
-  /** In one run of seven clients have sessions. */
+  /** In one run of seven, the clients use sessions. */
   private static boolean bySession(long seed) {
     return seed % 7 == 0;
   }

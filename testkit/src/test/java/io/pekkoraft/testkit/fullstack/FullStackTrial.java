@@ -5,7 +5,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One random run of the whole stack, as a trial for mutants. Loaded by name, see {@code Trial}. */
+/** Runs one seed of {@link FullStackSwarm} for a mutation test. {@code Trial} loads this class by name. */
 public final class FullStackTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {

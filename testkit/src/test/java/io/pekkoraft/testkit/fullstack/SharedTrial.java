@@ -4,7 +4,7 @@ import io.pekkoraft.testkit.InvariantViolation;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One random run of processes that share maps and locks, as a trial for mutants. */
+/** Runs one seed of {@link SharedSwarm} for a mutation test. */
 public final class SharedTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {

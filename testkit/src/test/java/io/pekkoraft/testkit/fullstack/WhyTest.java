@@ -38,7 +38,7 @@ class WhyTest {
   }
 
   @Test
-  void the_leader_says_what_each_follower_and_the_oldest_requests_wait_for() {
+  void the_leader_explains_lagging_followers_and_pending_requests() {
     String leader = cluster.awaitLeader();
     String lost = cluster.others(leader).get(0);
     String slow = cluster.others(leader).get(1);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members use their own connections instead of Artery, in the simulated network too. */
+/** Tests the members' direct connections in the simulated network. As in production, they replace Artery for Raft messages. */
 class WiresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Compares the picture of a full-stack run with the events that occurred. */
+/** Checks that a {@link Picture}, the HTML diagram of a full-stack run, matches the events that occurred. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WorldPictureTest {
@@ -145,7 +145,7 @@ class WorldPictureTest {
   }
 
   @Test
-  void a_run_that_fails_is_run_again_and_its_picture_ends_where_it_fails() throws IOException {
+  void a_failed_run_is_repeated_to_record_a_picture_of_the_violation() throws IOException {
     assertThatThrownBy(
             () ->
                 Pictures.of(

@@ -128,7 +128,7 @@ class BrowserTest {
   }
 
   @Test
-  void a_run_of_whole_actor_systems_is_shown_with_roles_singletons_and_messages_of_any_kind() {
+  void a_full_stack_picture_shows_singletons_and_application_messages() {
     open(world);
     try {
       browser.press("0");

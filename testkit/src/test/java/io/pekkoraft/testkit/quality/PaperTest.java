@@ -14,9 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * The classes, methods, tests and scenarios that {@code docs/internals/paper.md} names must exist.
- */
+/** Checks that every class, method, test and scenario mentioned in {@code docs/internals/paper.md} exists. */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`(\\w+/[\\w-]+)`");

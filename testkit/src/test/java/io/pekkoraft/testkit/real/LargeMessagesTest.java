@@ -95,7 +95,7 @@ class LargeMessagesTest {
     }
   }
 
-  /** The last case has the settings that were required before large messages were split. */
+  /** The last case uses the settings that older versions required, because they did not split large messages. */
   @ParameterizedTest
   @ValueSource(
       strings = {

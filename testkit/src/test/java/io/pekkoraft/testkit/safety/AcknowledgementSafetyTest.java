@@ -32,7 +32,7 @@ class AcknowledgementSafetyTest {
   }
 
   @Test
-  void a_late_answer_to_a_forgotten_append_passes_and_one_to_an_unsent_append_does_not() {
+  void a_reply_is_allowed_for_a_forgotten_append_but_not_for_an_unsent_one() {
     safety.requireOffered("b", LEADER, new AppendId(2, 0, 0));
     assertThat(reports).isEmpty();
     safety.requireOffered("b", LEADER, new AppendId(3, 0, 0));

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The members of a scenario can use everything that the simulator implements. */
+/** Checks that members in a scenario have all simulator features, such as sleep and effects. */
 class ScriptedPortsTest {
   private final Stage stage = new Stage(3, Cluster.SETTINGS, 0, "ScriptedPortsTest");
   private final Simulator simulation = stage.simulation();
@@ -35,7 +35,7 @@ class ScriptedPortsTest {
   }
 
   @Test
-  void no_port_has_a_default_that_could_hide_an_omission() {
+  void node_ports_has_no_default_method_that_could_hide_a_missing_override() {
     assertThat(NodePorts.class.getMethods()).filteredOn(Method::isDefault).isEmpty();
   }
 

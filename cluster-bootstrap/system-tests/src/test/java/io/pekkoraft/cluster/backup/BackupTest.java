@@ -309,7 +309,7 @@ class BackupTest {
   }
 
   @Test
-  void a_group_that_was_formed_again_leaves_the_backups_of_the_lost_one_alone() throws Exception {
+  void a_new_group_preserves_the_backups_of_a_lost_group_with_the_same_name() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     try (Systems systems = new Systems(directory, "a")) {
       RaftGroup lost = start(systems, "a", "");
@@ -352,7 +352,8 @@ class BackupTest {
       assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
           .contains("passed over: the backups from before", "bytes: " + all.get(3));
 
-      // The operator reverts to the first group. A restore would prefer the later group's backups.
+      // The operator reverts to the first group. Its schedule writes no backups, because a
+      // restore would ignore them in favour of the later group's.
       systems.kill("a");
       Files.move(systems.data("a"), directory.resolve("restored"));
       Files.move(directory.resolve("a.kept-1"), systems.data("a"));
@@ -392,7 +393,7 @@ class BackupTest {
   }
 
   @Test
-  void a_restore_takes_the_place_of_a_group_that_was_recovered_since_the_backup() throws Exception {
+  void a_second_restore_supersedes_the_first_even_if_the_clock_went_back() throws Exception {
     BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
     Path into = directory.resolve("a");
     backup.restore(NodeId.of("a"), "", into, true, () -> 1000, NOW);

@@ -171,6 +171,8 @@ public class DamagedEverywhereTest {
   }
 
   /**
+   * Damages the given parts on the given members.
+   *
    * @param damage the parts and members, in the form "part: a b; other part: c"
    */
   private void damage(String damage) throws IOException {

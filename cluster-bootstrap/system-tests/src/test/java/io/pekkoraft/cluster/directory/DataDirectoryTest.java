@@ -60,7 +60,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** With a case-insensitive provider, the new group would find the old files and lose its own. */
+  /** Otherwise, on case-insensitive storage, the new group would find the old group's files, and the pending deletion would later remove the new files. */
   @Test
   void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case() throws IOException {
     Path path = temporary.resolve("data");
@@ -75,7 +75,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** The new group would use the other group's snapshots, or overwrite its deletion marker. */
+  /** If the name were accepted, the new group would use the other group's snapshots, or overwrite its deletion marker. */
   @Test
   void group_names_that_differ_only_in_case_are_rejected_on_a_case_insensitive_disk()
       throws IOException {

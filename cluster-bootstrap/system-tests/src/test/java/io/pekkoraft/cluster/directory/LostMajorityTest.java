@@ -141,7 +141,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void a_group_is_taken_for_a_partition_only_if_it_has_the_store_of_a_journal() throws Exception {
+  void a_group_counts_as_a_journal_partition_only_if_it_has_a_store_directory() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       PekkoRaft.get(systems.start("b", "")).start("orders-0-of-2", new Counter());
       Systems.count(

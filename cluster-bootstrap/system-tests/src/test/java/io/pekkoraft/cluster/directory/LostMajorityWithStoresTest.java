@@ -194,7 +194,7 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void the_plan_says_what_is_lost_unless_the_other_store_is_named_first() throws IOException {
+  void the_plan_reports_lost_entries_if_the_newest_store_is_not_listed_first() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");

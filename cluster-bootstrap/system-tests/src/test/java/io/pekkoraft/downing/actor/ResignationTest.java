@@ -23,10 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the last shutdown phases of node "a", with real members, arbiters and agents on virtual
- * time.
- */
+/** Tests how node "a" gives up its node lease in the last phases of a coordinated shutdown. The real Raft and downing actors run on virtual time. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ResignationTest {
@@ -58,7 +55,7 @@ class ResignationTest {
     cluster.close();
   }
 
-  /** Runs the last phases and then isolates the node, so that no closed port reveals its exit. */
+  /** Runs the last shutdown phases. The node is isolated before it exits, so that the others cannot detect the exit from its closed port. */
   private void leave() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(cluster.system("a"));
     shutdown.addTask(
@@ -113,7 +110,7 @@ class ResignationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void longer_phases_are_advised_for_a_singleton_unless_the_shutdown_was_prepared(
+  void a_busy_node_advises_longer_shutdown_timeouts_except_in_a_full_shutdown(
       boolean isPrepared) {
     DowningStatus status = DowningStatus.of(cluster.system("a"));
     if (isPrepared) {

@@ -26,10 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests downing on slow but lossless links, with real members, arbiters and agents and default
- * timeouts.
- */
+/** Tests downing on slow but lossless links, with the real Raft and downing actors and default timeouts. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SlowLinksTest {
@@ -185,7 +182,7 @@ class SlowLinksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {700, 2000})
-  void nodes_only_pause_on_a_network_that_is_too_slow(int roundTripMillis) {
+  void nodes_do_not_stop_when_the_network_is_too_slow(int roundTripMillis) {
     slowDown(flight -> true, roundTripMillis);
     cluster.elapse(Duration.ofSeconds(60));
 

@@ -81,7 +81,7 @@ class BusySingletonIT {
   }
 
   @Test
-  void the_rolling_move_never_runs_two_instances() throws IOException {
+  void a_rolling_migration_from_pekkos_singleton_never_runs_two_instances() throws IOException {
     cluster.start(Stage.BEFORE_MOVE, Program.CLASS_PATH);
     for (Stage stage : List.of(Stage.FIRST_RELEASE, Stage.SECOND_RELEASE)) {
       // Update the first host last, so that its old instance coexists with updated nodes.

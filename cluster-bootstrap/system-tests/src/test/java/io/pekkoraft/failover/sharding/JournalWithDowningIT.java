@@ -36,10 +36,7 @@ class JournalWithDowningIT {
   private static final int SHARDS = 6;
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
 
-  /**
-   * The limit of pending writes per entity and node. Without it, a slow machine never clears the
-   * backlog of a fault.
-   */
+  /** The limit of pending writes per entity and node. Without it, a slow machine never clears the backlog that builds up during a fault. */
   private static final int OPEN_WRITES = 4;
 
   private interface Fault {
@@ -115,9 +112,7 @@ class JournalWithDowningIT {
     awaitAllServe();
   }
 
-  /**
-   * Restarts exited nodes, and waits until each node reaches all entities and hosts a working one.
-   */
+  /** Restarts exited nodes. Then waits until each node reaches all entities and hosts an entity that confirms writes. */
   private void awaitAllServe() throws IOException, InterruptedException {
     cluster.settle();
     int size = cluster.ledger.size();
@@ -139,10 +134,7 @@ class JournalWithDowningIT {
     assertThat(cluster.running()).as("until %s; the logs are in %s", what, logs).containsAll(nodes);
   }
 
-  /**
-   * Asserts that no instance overlapped its successor, or confirmed an event that the successor
-   * lacks.
-   */
+  /** Asserts that no two instances of an entity overlapped, and that each new instance recovered all confirmed events. */
   private void checkInstances() {
     assertThat(cluster.history.violationsOnAnyMachine()).as("the logs are in %s", logs).isEmpty();
   }

@@ -32,9 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays each {@link Fault} at the same time on a Cluster with {@code pekko-raft-cluster.conf} and
- * on one with the Split Brain Resolver, both with their default times. It prints the table of
- * docs/internals/benchmarks.md. Needs root, PostgreSQL's server and an idle machine.
+ * Injects each {@link Fault} into two Clusters at once. One uses {@code pekko-raft-cluster.conf},
+ * the other uses the Split Brain Resolver, and both have default timeouts. Prints the table for
+ * docs/internals/benchmarks.md. Needs root, a PostgreSQL server binary and an idle machine.
  *
  * <p>The property {@code raft.resolver.faults} is a regular expression that selects faults by a
  * part of their names:
@@ -119,11 +119,7 @@ class ResolverComparisonIT {
     return Objects.requireNonNull(losses.get(loss));
   }
 
-  /**
-   * Returns by how much a count may exceed the resolver's. Counts that grow with time get the
-   * equivalent of {@link #TOLERANCE}, but only if the resolver has such losses too. A lost entity
-   * also qualifies for lost messages, because Pekko can drop messages whenever an entity moves.
-   */
+  /** Returns how far our loss may exceed the resolver's. Waits may be {@link #TOLERANCE} longer. Repeated events and lost messages may exceed it by the number processed in that time, but only if the resolver had such losses too. Lost messages are also tolerated if the resolver lost an entity, because Pekko can drop messages whenever an entity moves. */
   private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
     long millis = TOLERANCE.toMillis();
     return switch (loss) {

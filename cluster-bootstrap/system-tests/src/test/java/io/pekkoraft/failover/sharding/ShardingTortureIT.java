@@ -41,10 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 
-  /**
-   * Fault durations near the shortened timeouts for stopping, expelling and resolving a partial
-   * cut.
-   */
+  /** Fault durations. They are close to the shortened timeouts after which a node stops its entities, a node is expelled, or a partial partition is resolved. */
   private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
 
   private final List<String> ids = ShardedCluster.ids(NODES);
@@ -119,13 +116,13 @@ class ShardingTortureIT {
     assertThat(cluster.history.confirmedEvents()).isPositive();
   }
 
-  /** The nodes that keep running are at least half of the Cluster, and have its lowest address. */
+  /** The nodes that are not frozen make up at least half of the Cluster, and include the node with the lowest address. */
   @Test
   @SuppressWarnings("try") // the resource is the fault
-  void a_majority_of_the_voters_that_is_lost_for_a_minute_ends_no_process() throws Exception {
+  void no_process_exits_when_a_majority_of_voters_freezes_for_a_minute() throws Exception {
     start(Downing.RAFT);
-    // The sweep waits behind all writes of this minute. At the usual pace there would be 2,400, and
-    // the time would depend on the machine's speed rather than on when the entities run again.
+    // Write slowly, because the requests of sweep() queue behind all writes of this minute.
+    // At the usual rate, the test would mostly measure how fast 2,400 queued writes are handled.
     cluster.writeEvery(500);
     try (Frozen second = Frozen.of(cluster.process("b").pid())) {
       freeze("c", Duration.ofMinutes(1));

@@ -57,7 +57,7 @@ class TraceTest {
   }
 
   @Test
-  void the_wait_on_healthy_nodes_leaves_out_other_senders_other_hosts_and_the_journal() {
+  void wait_elsewhere_counts_only_requests_between_healthy_nodes_that_need_no_journal() {
     hear("a", "started 1 plain-1", "started 2 1");
     hear("b", "started 3 plain-2");
     trace.begin();

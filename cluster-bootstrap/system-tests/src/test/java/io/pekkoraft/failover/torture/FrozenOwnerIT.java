@@ -28,11 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Two processes compete for the same locks. The owner is frozen until its locks have expired and
- * moved to the other process. It then resumes writing, and its token must be refused. Each moved
- * lock counts as one round, and {@code -Draft.locks.rounds=N} sets the number of rounds.
- */
+/** Two processes compete for the same locks. The owner is frozen until its locks have expired and moved to the other process. The old owner then resumes writing, and its fencing token must be refused. Each moved lock counts as one round, and {@code -Draft.locks.rounds=N} sets the number of rounds. */
 @Tag("extended")
 @Tag("downing")
 class FrozenOwnerIT {
@@ -42,7 +38,7 @@ class FrozenOwnerIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final List<String> OWNERS = List.of("one", "other");
 
-  /** A holder of a lock, as its resource knows it. */
+  /** A lock holder, as seen by the resource that the lock protects. */
   private record Holder(String owner, long token) {}
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

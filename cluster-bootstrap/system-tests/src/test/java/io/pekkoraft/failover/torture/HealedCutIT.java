@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cuts all links for {@code -Draft.cut.seconds}. Needs root, for network namespaces. */
+/** Checks that a singleton answers soon after a long network partition heals. {@code -Draft.cut.seconds} sets its duration. Needs root, for network namespaces. */
 @Tag("extended")
 @Tag("downing")
 class HealedCutIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** TCP retransmits after about 53 s, and then after 106 s. */
+  /** The duration of the partition. TCP retransmits at about 53 s and 106 s, so after the default of 60 s, waiting for TCP would fail the test. */
   private static final Duration CUT = Duration.ofSeconds(Long.getLong("raft.cut.seconds", 60));
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

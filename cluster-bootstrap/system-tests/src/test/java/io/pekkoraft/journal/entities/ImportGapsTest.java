@@ -78,7 +78,7 @@ class ImportGapsTest {
   }
 
   @Test
-  void an_offset_of_the_source_is_rejected_even_after_an_import_into_a_just_started_journal()
+  void an_old_offset_is_rejected_even_if_the_import_began_right_after_startup()
       throws Exception {
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     systems.kill("a");

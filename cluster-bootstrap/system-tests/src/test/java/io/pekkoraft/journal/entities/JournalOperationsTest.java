@@ -92,7 +92,7 @@ class JournalOperationsTest {
   }
 
   @Test
-  void a_client_outlives_a_replaced_member_a_recovery_and_the_restore_of_a_scheduled_backup()
+  void a_client_keeps_working_after_a_recovery_a_member_replacement_and_a_restore()
       throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
@@ -138,7 +138,7 @@ class JournalOperationsTest {
     }
   }
 
-  /** Retries once, because the entity recovery during which a client sees a new epoch may fail. */
+  /** Starts the entity, and retries once. The first attempt may fail if the client only then learns that the journal was recovered or restored. */
   private static Diary recovered(ActorSystem<?> client) {
     Diary first = new Diary(client, "1");
     CompletableFuture<String> text = first.read();

@@ -34,10 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Processes with the journal on RocksDB lose their data directories, and a supervisor restarts
- * them.
- */
+/** Tests nodes that restart after losing their data directories. Each node is a process that stores the journal in RocksDB. */
 @Tag("extended")
 @Tag("journal")
 class LostDisksIT {
@@ -72,7 +69,7 @@ class LostDisksIT {
   }
 
   @Test
-  void the_founders_zone_loses_its_disks_and_its_nodes_return_to_the_journal() throws Exception {
+  void the_founders_rejoin_the_journal_after_their_whole_zone_loses_its_disks() throws Exception {
     String placed = "pekko-raft.journal { replicas = 3, zone = %s }\n";
     start("abc", "abc", placed.formatted("z1"));
     await("abc", "health", "ready"::equals);
@@ -113,7 +110,7 @@ class LostDisksIT {
   }
 
   @Test
-  void with_join_the_journal_is_formed_by_init_and_not_by_a_loss_of_all_disks() throws Exception {
+  void in_join_mode_only_init_forms_a_journal_even_after_all_disks_are_lost() throws Exception {
     start("abc", "abc", JOIN);
     await("abc", "health", said -> said.contains("raft init"));
     assertThat(init()).contains("formed: journal");
@@ -127,7 +124,7 @@ class LostDisksIT {
   }
 
   @Test
-  void a_set_is_fetched_verified_and_restored_and_one_partition_is_repaired_by_the_commands()
+  void the_tool_fetches_verifies_and_restores_backups_and_repairs_a_partition()
       throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     String four = "pekko-raft { journal.partitions = 4, coordination.start = at-once }\n";

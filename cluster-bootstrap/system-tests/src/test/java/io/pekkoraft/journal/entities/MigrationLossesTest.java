@@ -89,7 +89,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void a_failed_command_has_a_reason_and_an_exit_code_although_pekko_would_end_the_process()
+  void a_failed_command_reports_its_reason_and_exit_code_even_with_exit_jvm_on()
       throws Exception {
     String exits =
         """
@@ -126,7 +126,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void the_lock_of_an_import_that_was_killed_before_its_first_write_can_be_removed()
+  void unlock_succeeds_if_an_import_was_killed_before_its_first_write()
       throws Exception {
     ActorSystem<?> system = start("");
     try (JournalClients killed = JournalGroup.of(system).separateClients()) {
@@ -138,7 +138,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void each_listed_id_that_the_source_lacks_is_named() throws Exception {
+  void an_import_reports_listed_ids_that_are_missing_from_the_source() throws Exception {
     ActorSystem<?> system = start(THROUGH_PEKKO);
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     addSnapshot("Diary|only a snapshot", 5, "state");
@@ -198,7 +198,7 @@ class MigrationLossesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void the_times_of_events_come_from_the_read_journal_or_the_report_says_that_they_are_lost(
+  void timestamps_are_taken_from_the_read_journal_or_reported_as_lost(
       boolean hasQuery) throws Exception {
     ActorSystem<?> system =
         start(THROUGH_PEKKO + "jdbc-journal.class = \"" + Timeless.class.getName() + "\"");

@@ -64,7 +64,7 @@ class PlacementIT {
   }
 
   @Test
-  void from_three_to_six_nodes_and_back_no_write_fails_and_no_query_skips_an_event()
+  void no_write_fails_and_no_event_is_skipped_while_scaling_to_six_nodes_and_back()
       throws Exception {
     for (String id : each("abc")) {
       start(id, "abc");

@@ -34,11 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Imports a {@link RandomJdbcHistory}, and exports it into the emptied tables. Both are interrupted
- * at random points, and repeated. {@code -Draft.migration.seeds=N} and {@code -Draft.seed.first=S}
- * choose the seeds.
- */
+/** Imports a {@link RandomJdbcHistory}, empties the tables, and exports the data back into them. The import and the export are each interrupted at random points and retried. {@code -Draft.migration.seeds=N} and {@code -Draft.seed.first=S} choose the seeds. */
 @Tag("sweep")
 class RandomMigrationTest {
   private static final int SEEDS = Integer.getInteger("raft.migration.seeds", 3);
@@ -47,7 +43,7 @@ class RandomMigrationTest {
   /** A small limit, so that an import takes many commands and some snapshots have several parts. */
   private static final int COMMAND_BYTES = 64 << 10;
 
-  /** Every migration reports the start of three steps for each of the three kinds of data. */
+  /** The minimum number of progress reports in a migration: three steps for each of three kinds of data. */
   private static final int LEAST_REPORTS = 9;
 
   private static final List<String> CONTENT =
@@ -97,7 +93,7 @@ class RandomMigrationTest {
     }
 
     void run() throws Exception {
-      // A migration reports its progress, and an export commits, after every 1,000 items.
+      // Use more than 1,000 items, the interval of progress reports and of export commits.
       history.fill(random.nextInt(1_500, 3_000), 3 * COMMAND_BYTES);
       importWithTrouble();
       assertOffsetsAreKept();
@@ -137,10 +133,7 @@ class RandomMigrationTest {
       assertLocked();
     }
 
-    /**
-     * The first interruption is early, but follows the first write so that the journal stays
-     * locked.
-     */
+    /** Runs and interrupts the action twice. The first interruption comes after the first write, because an import that has written nothing would unlock the journal. */
     private void interruptTwice(Consumer<JournalMigration> action) {
       for (int latest : List.of(3, LEAST_REPORTS)) {
         AtomicInteger left =
@@ -172,7 +165,7 @@ class RandomMigrationTest {
           .hasMessageContaining("locked");
     }
 
-    /** A projection that continues from any offset gets the same as from the database. */
+    /** Asserts that a query from a random offset returns the same results from the journal as from the database. */
     private void assertOffsetsAreKept() throws Exception {
       @SuppressWarnings("unchecked")
       DurableStateStoreQuery<String> states =
@@ -210,7 +203,7 @@ class RandomMigrationTest {
       assertThat(await(query.runWith(Sink.seq(), system))).isEqualTo(database.sql(sql));
     }
 
-    /** Each entity recovers, and some make the same deletion in the journal and in the database. */
+    /** Checks each entity's highest sequence number. For some entities, deletes the same events from the journal and the database. */
     private void deleteSomeEvents() throws Exception {
       for (Map.Entry<String, Long> entity : history.highest().entrySet()) {
         String id = entity.getKey();

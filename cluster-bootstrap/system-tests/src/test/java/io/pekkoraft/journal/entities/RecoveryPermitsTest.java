@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RecoveryPermitsTest {
 
   @Test
-  void the_journal_starts_while_entities_that_wait_for_it_hold_all_recovery_permits() {
+  void the_journal_starts_even_if_waiting_entities_hold_all_recovery_permits() {
     List<Diary> waiting = new ArrayList<>();
     ApplicationTestKit kit =
         ApplicationTestKit.of(

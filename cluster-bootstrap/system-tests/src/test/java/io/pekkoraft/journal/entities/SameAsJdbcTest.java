@@ -145,7 +145,7 @@ class SameAsJdbcTest {
       };
     }
 
-    /** Only the replicated journal also lists the ids whose events are all deleted. */
+    /** Returns the ids that still have events. The others are omitted, because the replicated journal lists them and JDBC does not. */
     private List<String> idsWithEvents() throws Exception {
       var byId = (CurrentEventsByPersistenceIdQuery) queries;
       return await(
