@@ -54,7 +54,7 @@ class EveryPartialPartitionTest {
     assertThat(undisturbed).as("the leader keeps at least two of its four links").isEqualTo(704);
     assertThat(replaced).as("another member has at least two links").isEqualTo(320 - 26);
     assertThat(replacedWithNewerLogs)
-        .as("the only one with a newer log has a link more, or three of the others have two")
+        .as("graphs in which another member can win although the logs differ")
         .isEqualTo(54 + 4 * 60);
   }
 

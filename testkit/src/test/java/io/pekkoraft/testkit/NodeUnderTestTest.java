@@ -112,7 +112,7 @@ class NodeUnderTestTest {
         .containsExactly(9);
     List<AppendEntries> sent = node.sentTo("b", AppendEntries.class);
     node.hear("b", reply(sent.get(sent.size() - 1), 2));
-    assertThat(node.commitIndex()).as("b has it, its own disk has not").isEqualTo(1);
+    assertThat(node.commitIndex()).as("before the leader's own flush").isEqualTo(1);
     node.persist();
     assertThat(node.commitIndex()).isEqualTo(2);
     assertThat(outcomes).isEmpty();

@@ -101,7 +101,7 @@ class PictureTest {
     cluster.hold(PreVoteReply.class);
     cluster.crash(follower);
     cluster.elapse(200);
-    assertThat(countFate(picture, 4)).as("nobody there").isEqualTo(2);
+    assertThat(countFate(picture, 4)).as("undeliverable").isEqualTo(2);
     cluster.holdTo(Heartbeat.class, follower);
     cluster.elapse(100);
     cluster.start(follower);
@@ -110,14 +110,14 @@ class PictureTest {
     cluster.holdNoMore();
     cluster.releaseAll();
     cluster.elapse(200);
-    assertThat(countFate(picture, 5)).as("not let in").isPositive();
+    assertThat(countFate(picture, 5)).as("rejected").isPositive();
     cluster.pause(follower);
     cluster.elapse(150);
     cluster.resume(follower);
     cluster.elapse(1);
     assertThat(messages(picture)).as("waited").anyMatch(message -> (message[8] & 4) != 0);
     assertThat(messages(picture))
-        .as("the test made none of them")
+        .as("no message was injected")
         .noneMatch(message -> (message[8] & 8) != 0);
   }
 

@@ -98,7 +98,7 @@ class SnapshotTriggersTest {
 
     long entriesInFullLog = retainedBytes / LogEntry.heapBytes(commandBytes);
     cluster.await(
-        "more is applied than the log takes",
+        "five times the log's capacity is applied",
         Duration.ofMinutes(2),
         () -> cluster.appliedIndex(member) > 5 * entriesInFullLog);
     assertThat(taken).hasSizeBetween(4, 10);

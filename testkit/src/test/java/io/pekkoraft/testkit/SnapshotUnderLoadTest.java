@@ -89,7 +89,7 @@ class SnapshotUnderLoadTest {
     cluster.every(
         Duration.ofNanos(1_000_000_000L * COMMAND / bytesPerSecond),
         () -> operations.add(cluster.propose(leader, new byte[COMMAND], Duration.ofSeconds(3))));
-    cluster.await("the log begins later", LIMIT, () -> cluster.status(leader).firstIndex() > 10);
+    cluster.await("the log is compacted", LIMIT, () -> cluster.status(leader).firstIndex() > 10);
   }
 
   private Duration catchUp() {

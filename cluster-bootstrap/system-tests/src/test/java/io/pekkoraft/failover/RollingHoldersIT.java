@@ -63,7 +63,7 @@ class RollingHoldersIT {
         assertThat(took)
             .as("the %s of %s", held, id)
             .isBetween(Duration.ZERO, Duration.ofSeconds(1));
-        assertThat(got - take(id, "lost-" + held)).as("its holder was told before").isPositive();
+        assertThat(got - take(id, "lost-" + held)).as("the old holder lost it first").isPositive();
       }
       process(id).awaitEnd(Waiting.PATIENCE);
       start(id);

@@ -234,7 +234,7 @@ public final class FullStackSwarm {
   private void requireSameMembers() {
     List<String> now = faults.files().takingPart(statuses);
     if (!now.equals(members)) {
-      throw world.failure("of " + members + " now take part " + now);
+      throw world.failure("the working members changed from " + members + " to " + now);
     }
   }
 

@@ -206,7 +206,7 @@ final class SharedFacts {
     check(
         held == null || !held.getAsBoolean(),
         "no client holds a lock or key that the group has released",
-        what + " " + token + " was over, and its owner did not know");
+        what + " " + token + " was released while its owner still relied on it");
   }
 
   /**
@@ -223,7 +223,7 @@ final class SharedFacts {
     check(
         isThere || !held.getAsBoolean(),
         "no client holds a lock or key that the group has released",
-        what + " " + token + " was over when its owner was told of it");
+        what + " " + token + " was released before its owner received it");
     if (isThere) {
       holdings.put(what + " " + token, held);
     }

@@ -152,11 +152,11 @@ final class SharedSwarm {
       if (told(name) < facts.lastChange(SharedClient.WATCHED)) {
         throw cluster
             .world()
-            .violated("a watch reports each change once", name + " lacks the last");
+            .violated("a watch reports each change once", name + " missed the last change");
       }
     }
     if (clients.values().stream().filter(SharedClient::leads).count() != 1) {
-      throw cluster.world().violated("a latch has exactly one leader", "in the calm");
+      throw cluster.world().violated("a latch has exactly one leader", "after the faults");
     }
   }
 

@@ -74,7 +74,7 @@ class WorldPictureTest {
     }
     assertThat(picture.html())
         .contains("PRE_CANDIDATE -\\u003e CANDIDATE in term", "committed at")
-        .as("role, log, commit and disk, by the places of their fields")
+        .as("role, log, commit and disk, identified by field index")
         .containsPattern("\\d,1,\"LEADER\"")
         .containsPattern("\\d,5,\"2@1\"")
         .containsPattern("\\d,6,2")
@@ -112,9 +112,9 @@ class WorldPictureTest {
     cluster.machine(follower).pause();
     cluster.elapse(Duration.ofMillis(250));
     cluster.machine(follower).kill();
-    assertThat(count(picture, 4, 4)).as("waited in vain").isPositive();
+    assertThat(count(picture, 4, 4)).as("queued, then undeliverable").isPositive();
     cluster.elapse(Duration.ofMillis(250));
-    assertThat(count(picture, 4, 0)).as("nobody there").isGreaterThan(count(picture, 4, 4));
+    assertThat(count(picture, 4, 0)).as("undeliverable").isGreaterThan(count(picture, 4, 4));
     assertThat(picture.html())
         .contains("cut " + leader + " -\\u003e " + follower, "pauses", "goes on", "is killed");
   }

@@ -23,8 +23,8 @@ final class QualityReport {
       """
       # Quality report
 
-      What the tests have measured, as they printed it. `verify` is that of every build, `soak` the profile of that name, which
-      takes as long as one lets it. An empty cell: not measured there.
+      These figures were measured by the tests. The `verify` column comes from a normal build, and the `soak` column from the
+      long-running `soak` profile. An empty cell means that the figure was not measured in that run.
       """;
 
   /** The values, keyed by heading, then measure, then column. */

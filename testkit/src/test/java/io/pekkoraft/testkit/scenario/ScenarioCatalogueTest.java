@@ -82,9 +82,9 @@ class ScenarioCatalogueTest {
     long impossible = count(items, CANNOT);
     QualityFigures.of("Scenarios")
         .add("scenarios as text", ScenarioTests.files(ScenariosTest.FOLDER).size())
-        .add("ids of the catalogue that are shown", items.size() - waiting - impossible)
-        .add("ids that wait for a feature", waiting)
-        .add("ids of what cannot happen here", impossible)
+        .add("catalogue cases that are covered", items.size() - waiting - impossible)
+        .add("cases that need a missing feature", waiting)
+        .add("cases that the design rules out", impossible)
         .write();
     Files.createDirectories(Path.of("target"));
     Files.writeString(TABLE, table());

@@ -75,7 +75,7 @@ class JournalWithDowningIT {
     cluster.writeEvery(0);
     checkJournals();
     checkInstances();
-    assertThat(cluster.restarts()).as("one for each fault; the logs are in %s", logs).isEqualTo(3);
+    assertThat(cluster.restarts()).as("one restart per fault; logs in %s", logs).isEqualTo(3);
   }
 
   private AutoCloseable kill(String node) {
