@@ -218,10 +218,7 @@ public final class LostMajority implements AutoCloseable {
     return lines;
   }
 
-  /**
-   * Returns the journal partitions that no survivor has. Application groups may be named like
-   * partitions, but have neither a store nor a placement group.
-   */
+  /** Returns the journal partitions that no survivor has. An application's group may be named like a partition, so a name counts only if its journal has a store or a placement group. */
   private List<String> missingPartitions(List<String> names) {
     Set<String> journals =
         names.stream()

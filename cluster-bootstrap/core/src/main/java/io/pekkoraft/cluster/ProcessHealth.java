@@ -84,11 +84,7 @@ final class ProcessHealth {
     return groups.stream().map(GroupHealth::health).reduce(RaftHealth.GOOD, RaftHealth::and);
   }
 
-  /**
-   * Checks that all awaited groups have started. The application may not use a system group until
-   * the process is ready, so this method starts the system groups once no other group is missing.
-   * By then the application has bound its metrics.
-   */
+  /** Checks that all awaited groups have started. Some system groups start on first use, but an application might use them only after the process is ready. So this method starts them itself. It waits until no other group is missing, because the application has bound its metrics by then. */
   private RaftHealth startupHealth() {
     Set<String> started = groups.byName().keySet();
     List<String> missing = awaited.missing(started);

@@ -8,12 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a pause has to end because its waiting messages could fill the heap.
  *
- * <p>The size of a message is unknown, so the budget is half of the most free heap seen during the
- * pause. Heap usage is compared with the budget only after a garbage collection. A pause is
- * therefore not ended by garbage, or by a heap that was already nearly full.
+ * <p>The size of a message is unknown, so this class watches the heap instead. It remembers the lowest heap usage during the pause, and ends the pause when half of the space that was free then is used up. Usage is measured only after a garbage collection. A pause is therefore not ended by garbage, or by a heap that was already nearly full.
  *
- * <p>The pause ends as a whole, because dropping single messages could lose a journal's answer, for
- * which an entity would wait for ever.
+ * <p>Dropping single messages is not an alternative, because an entity would wait forever for a dropped reply from its journal.
  *
  * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
  */

@@ -29,7 +29,7 @@ final class FenceRow {
   private static final String SELECT = "SELECT token" + FROM;
   private static final String INSERT = "INSERT INTO pekko_raft_fence (token, name) VALUES (?, ?)";
 
-  /** A needless update would make the present instance's repeatable-read transactions fail. */
+  /** Updates the row only if the token is greater, because a needless update would make the current instance's repeatable-read transactions fail. */
   private static final String RAISE =
       "UPDATE pekko_raft_fence SET token = ? WHERE name = ? AND token < ?";
 
@@ -38,7 +38,7 @@ final class FenceRow {
 
   private static final List<String> EXISTS = List.of("23505", "42P07", "42710", "42S01");
 
-  /** Only the database knows whether a query or a procedure has written. */
+  /** The SQL for locking a row, and for asking whether the transaction has written. Only the database knows whether a query or a procedure has written. */
   private enum Dialect {
     POSTGRESQL("txid_current_if_assigned() IS NOT NULL", " FOR SHARE"),
     H2(
@@ -175,7 +175,8 @@ final class FenceRow {
    * @param hasUpdated whether the application has run an update, which saves asking the database
    */
   void check(Connection connection, boolean hasUpdated) throws SQLException {
-    // A read-only transaction may not lock rows, but a driver can be set to ignore setReadOnly.
+    // On a read-only connection, ask the database before locking. A read-only transaction may not
+    // lock rows, but it may have written if the driver is set to ignore setReadOnly.
     if ((hasUpdated && !connection.isReadOnly()) || compare(connection, "")) {
       compare(connection, dialect.lock);
     }

@@ -44,7 +44,7 @@ final class FencedConnection {
   private boolean inTransaction;
   private boolean hasUpdated;
 
-  /** A large object can begin a transaction and write in it, without a call that is seen here. */
+  /** Whether a Blob or Clob was handed out. It can begin a transaction and write, without this class seeing the call. */
   private volatile boolean gaveLargeObject;
 
   private FencedConnection(Connection connection, FenceRow row) {

@@ -30,7 +30,7 @@ final class InstanceActor {
 
   private InstanceActor() {}
 
-  /** Starts the instance as a child of the tenure, and returns its mailbox. */
+  /** Starts the instance as a child of its {@link Tenure} actor, and returns its mailbox. */
   static <M> InstanceQueue start(
       ActorContext<Object> tenure,
       RaftSingletonActor<M> singleton,

@@ -142,7 +142,7 @@ final class InstanceQueue extends PausableQueue {
     }
     if (isWakeScheduled.compareAndSet(false, true)) {
       tenure.tell(Tenure.Command.CHECK_LEASE, ActorRef.noSender());
-      // The tenure can be blocked on a full mailbox, so a timer wakes the instance too.
+      // The parent actor may be blocked on a full mailbox, so a timer wakes the instance too.
       var unused =
           system
               .scheduler()

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftSingleton implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
 
-  /** The application may keep the default dispatcher busy. Pekko's singletons avoid it too. */
+  /** Used instead of the default dispatcher, which the application may keep busy. Pekko's singletons do the same. */
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 
   private final ActorSystem<?> system;

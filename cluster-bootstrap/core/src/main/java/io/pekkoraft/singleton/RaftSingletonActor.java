@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 @StableApi
 public final class RaftSingletonActor<M> {
-  /** The name is part of actor paths and travels with every heartbeat. */
+  /** The maximum length of a name. It is limited because the name is part of actor paths and is sent with every heartbeat. */
   static final int LONGEST_NAME = 200;
 
   private final Function<FencingToken, Behavior<M>> factory;
@@ -111,10 +111,7 @@ public final class RaftSingletonActor<M> {
     return settings;
   }
 
-  /**
-   * The factory is the application's code: it runs as part of the instance's start. Its errors are
-   * wrapped, because Pekko ends the process at some of them, such as a missing class.
-   */
+  /** Returns a behavior that calls the application's factory when the instance starts. An {@link Error} from the factory is wrapped, because Pekko treats some errors, such as a missing class, as fatal for the process. */
   Behavior<M> behavior(long token) {
     return Behaviors.setup(
         context ->

@@ -97,7 +97,7 @@ final class ShutdownForwarding {
       forwarded = awaitStop(step(timeout));
       overdue = forwarded;
     }
-    // A phase that times out aborts the shutdown if it has `recover = off`.
+    // Give up just before the phase times out. With `recover = off`, a timeout aborts the shutdown.
     return forwarded.applyToEither(
         Patterns.after(timeout.minus(timeout.dividedBy(10)), system, () -> DONE), done -> done);
   }

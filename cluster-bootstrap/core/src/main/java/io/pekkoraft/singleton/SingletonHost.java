@@ -176,7 +176,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       handingOver = true;
       local.counters().beginsHandOver();
       local.proxy().tell(new SingletonProxy.HandOver(Adapter.toClassic(tenure)));
-      // Other proxies keep their messages, because this process may end before a successor starts.
+      // Clear the location, so that other proxies buffer their messages. This process may end
+      // before it could forward them to a successor.
       session.acting(sessionName, asked, "");
     }
     return this;

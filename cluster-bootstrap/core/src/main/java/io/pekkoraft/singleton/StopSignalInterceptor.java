@@ -9,9 +9,7 @@ import org.apache.pekko.actor.typed.internal.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Stops an instance that has no stop message, unless its behavior handles the stop signal. A
- * persistent behavior handles it in order to empty its stash first, but a behavior that handles all
- * signals never stops. The tenure tells them apart by the progress that this class reports.
+ * Stops an instance that has no stop message, unless its behavior handles the stop signal. A persistent behavior handles the signal in order to empty its stash before it stops. A behavior with a catch-all signal handler also handles it, but never stops. This class reports each reply from Pekko Persistence, so that the {@link Tenure} can tell the two cases apart.
  */
 final class StopSignalInterceptor extends BehaviorInterceptor<Object, Object> {
   private final ActorRef<Object> tenure;

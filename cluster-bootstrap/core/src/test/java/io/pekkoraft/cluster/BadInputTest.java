@@ -239,7 +239,7 @@ class BadInputTest {
 
   @Test
   @SuppressWarnings("deprecation")
-  void an_application_that_sees_a_leadership_can_neither_prolong_nor_end_it() throws IOException {
+  void the_application_can_neither_prolong_nor_end_a_leadership() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       RaftMember a = PekkoRaft.get(systems.start("a", "")).start("counter", new Counter());
       Systems.count(a, "one");

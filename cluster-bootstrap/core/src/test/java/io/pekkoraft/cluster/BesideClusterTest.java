@@ -94,7 +94,7 @@ class BesideClusterTest {
       RaftGroup moved = counter(systems.start("c", more));
       assertThat(Systems.count(moved, "two")).isEqualTo(2);
       systems.kill("a");
-      assertThat(Systems.count(moved, "three")).isEqualTo(3); // b and c, at its new address
+      assertThat(Systems.count(moved, "three")).isEqualTo(3); // needs b to reach c's new address
       assertThat(Systems.count(onB, "four")).isEqualTo(4);
     }
   }

@@ -405,7 +405,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void another_protocol_version_is_reported_and_answered_with_the_local_version() {
+  void a_protocol_version_mismatch_is_reported_to_both_sides() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {})
             .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = ERROR")

@@ -163,7 +163,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void all_members_stop_with_writes_on_a_slow_disk_and_start_again_at_once() {
+  void all_members_restart_at_once_after_a_stop_during_slow_writes() {
     group.form("a", "b", "c");
     ALL.forEach(
         at ->
@@ -199,7 +199,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_member_that_is_stopped_at_any_moment_of_a_rejoin_starts_again() {
+  void a_member_starts_again_after_a_stop_at_any_moment_of_a_rejoin() {
     group.form("a", "b", "c");
     for (int millis : new int[] {0, 5, 20, 80, 400}) {
       group.restartOnEmptyDisk("c");
@@ -222,7 +222,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_start_is_refused_until_the_member_has_stopped_and_with_a_used_state_machine() {
+  void a_start_is_refused_if_the_member_has_not_stopped_or_the_state_machine_is_reused() {
     group.form("a");
     assertThat(refusalToStart("a", new Counter()))
         .contains("IllegalState", "Stop its member first");
@@ -320,7 +320,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void listing_a_non_member_does_not_let_a_restarted_founder_delete_a_group_that_has_grown() {
+  void a_restarted_founder_cannot_delete_a_grown_group_even_if_it_now_lists_another_node() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");

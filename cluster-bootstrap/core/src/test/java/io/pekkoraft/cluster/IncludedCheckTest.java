@@ -65,7 +65,7 @@ class IncludedCheckTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"pekko-raft.downing.mode = off", "include classpath(\"pekko-raft-test.conf\")"})
-  void an_application_that_has_turned_the_include_off_is_healthy(String off) {
+  void the_checks_pass_if_the_included_features_are_turned_off(String off) {
     ActorTestKit kit =
         ActorTestKit.create(load(CLUSTER + CHECKS + ".check-timeout = 30 s\n" + off));
     try {

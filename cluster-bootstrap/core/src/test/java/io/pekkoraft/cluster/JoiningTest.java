@@ -165,7 +165,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_newcomer_that_is_demoted_before_it_sees_its_promotion_complete_stays_a_learner() {
+  void a_newcomer_stays_a_learner_if_it_is_demoted_before_it_learns_of_its_promotion() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(7).start()) {
       NodeId d = NodeId.of("d");
@@ -247,7 +247,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_newcomer_that_loses_its_disk_while_it_catches_up_votes_although_all_have_restarted() {
+  void a_newcomer_is_promoted_even_if_it_loses_its_disk_and_all_members_restart() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
       crashWhileCatchingUp(cluster);
@@ -290,7 +290,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_joined_member_that_is_now_configured_as_a_founder_rejoins_after_losing_its_disk() {
+  void a_joined_member_rejoins_after_a_disk_loss_even_without_the_join_setting() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
       awaitVoters(cluster, "a", "a", "b", "c", "d");

@@ -62,7 +62,7 @@ class MovedMemberTest {
   }
 
   @Test
-  void a_member_readmitted_at_a_new_address_is_found_by_members_that_restart_with_the_old_list() {
+  void members_with_an_outdated_list_find_a_member_that_was_readmitted_at_a_new_address() {
     group.form("a", "b", "c");
     group.cluster.crash("c");
     group.start("d", AS_C + group.listing("a", "b", "c@d"));

@@ -437,7 +437,7 @@ class ReadmissionTest {
 
   /** The group has enough voters without c, so an ordinary newcomer would become a standby. */
   @Test
-  void a_readmitted_voter_votes_again_despite_enough_voters_and_a_leader_crash() {
+  void a_readmitted_voter_regains_its_vote_even_if_the_leader_crashes() {
     try (ApplicationCluster cluster =
         cluster(10, "pekko-raft.autopilot { replace-after = 1 hour, voters = 2 }")) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ReadyAfterReturnTest {
 
   @Test
-  void a_member_that_is_restarted_while_it_rejoins_is_not_ready_as_a_learner() {
+  void a_rejoining_member_stays_unready_across_a_restart_until_it_votes() {
     try (OperatedGroup group = new OperatedGroup(3, "pekko-raft.autopilot.promote-after = 8 s")) {
       group.form("a", "b", "c");
       group.restartOnEmptyDisk("c");

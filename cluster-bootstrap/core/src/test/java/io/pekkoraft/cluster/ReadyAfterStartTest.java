@@ -80,7 +80,7 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void the_coordination_group_of_an_earlier_run_is_started_without_being_used() {
+  void a_health_check_starts_the_coordination_group_of_an_earlier_run() {
     cluster.names().forEach(name -> cluster.on(name, system -> PekkoRaft.get(system).session()));
     start("orders", "a", "b");
 

@@ -97,7 +97,7 @@ class SharedLogBudgetTest {
   }
 
   @Test
-  void a_group_that_cannot_compact_its_log_blocks_no_other_group_and_frees_its_share_on_stop() {
+  void a_group_with_a_full_log_blocks_no_other_group_and_frees_its_share_when_it_stops() {
     process.form("a");
     process.cluster.on(
         "a", system -> PekkoRaft.get(system).start("stuck", new CounterWithoutSnapshots()));

@@ -46,7 +46,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void the_local_journal_as_the_default_of_a_distributed_application_causes_a_warning() {
+  void using_the_local_journal_by_default_causes_a_warning_in_a_distributed_application() {
     start(DEFAULT_JOURNAL);
     assertThat(warnings("pekko.persistence.journal.plugin"))
         .singleElement()
@@ -55,7 +55,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void the_local_journal_as_the_default_of_a_single_process_causes_no_warning() {
+  void using_the_local_journal_by_default_causes_no_warning_in_a_single_process() {
     String settings = DEFAULT_JOURNAL + "pekko.actor.provider = local";
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(settings)));
     try {

@@ -17,7 +17,7 @@ class SystemServicesTest {
   }
 
   @Test
-  void an_application_that_includes_the_journal_without_its_jar_is_told_the_dependency() {
+  void the_error_for_a_missing_journal_jar_names_the_dependency() {
     assertThatThrownBy(() -> start("include classpath(\"pekko-raft-journal.conf\")"))
         .hasStackTraceContaining("Add the dependency io.pekkoraft:pekko-raft-journal-plugin");
   }

@@ -22,10 +22,7 @@ import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.RemoteTransport;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
-/**
- * Actor systems of one application in one JVM, as a Pekko Cluster over Artery, the first three of
- * which host the coordination group. Links between them can be cut.
- */
+/** Runs several actor systems in one JVM, as a Pekko Cluster over Artery. The first three host the coordination group. Links between the systems can be cut. */
 @SuppressWarnings("deprecation") // Artery's test mode uses the commands of classic remoting.
 public final class StockSystems implements AutoCloseable {
   private static final String NAME = "stock";

@@ -61,7 +61,7 @@ class PauseBudgetTest {
   }
 
   @Test
-  void a_pause_in_which_no_message_arrives_is_not_blamed() {
+  void heap_growth_does_not_end_a_pause_if_no_message_has_arrived() {
     budget.onArrival();
     pauseWith(10);
     assertThat(isSpentWith(99)).isFalse();

@@ -79,6 +79,7 @@ public final class BackupDriver {
   private final List<String> notes = new ArrayList<>();
   private final List<String> troubles = new ArrayList<>();
   private BackupSurvey survey;
+  /** The partitions' backups from one point in time, by group name; see {@link JournalCut}. */
   private Map<String, Begun> cut = Map.of();
   private boolean isComplete = true;
 
@@ -224,10 +225,7 @@ public final class BackupDriver {
             });
   }
 
-  /**
-   * Chooses the member to fetch from. Members have different files, so the source of the last set
-   * has the fewest new ones to send. That member may lag, so later attempts use the leader.
-   */
+  /** Chooses the member to fetch from. The first attempts use the member that supplied the last set, because that set already has most of its files. That member may lag, so later attempts use the leader. */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
         earlier(leader.group()).map(Entry::source).filter(node -> attempt <= ATTEMPTS / 2);
@@ -249,11 +247,8 @@ public final class BackupDriver {
   }
 
   // --- fetching
-
-  /**
-   * Fetches all groups. The journal's state is already fixed, so it is fetched last, which keeps
-   * the other backups close to it in time.
-   */
+  
+  /** Fetches all groups, the journal last. The journal's snapshots have already begun, so this order keeps the other groups' backups close to them in time. */
   private CompletionStage<Done> fetchAll() {
     Set<String> names = survey.groups();
     lastSet().ifPresent(set -> names.addAll(set.groups().keySet()));

@@ -44,10 +44,7 @@ import org.slf4j.event.Level;
  * continues the schedule. Backups of another incarnation of a group are never deleted, because they
  * may hold the only copy of lost writes.
  *
- * <p>Groups other than the journal's need not be backed up at a common point in time, so their
- * leaders share the work.
- *
- * <p>An application with the journal gets sets instead: see {@link SetSchedule}.
+ * <p>Each leader backs up its own group, because the groups need no common point in time. The journal's partitions do need one, so an application with the journal uses {@link SetSchedule} instead.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);

@@ -16,11 +16,7 @@ import java.util.function.Consumer;
 
 /** Selects and verifies the backup set to restore from a directory. All methods block. */
 public final class SetChoice {
-  /**
-   * Sets that begin within this time may be numbered out of order, for example when the schedule
-   * moves to another process. The set with the higher number still has all writes from before it
-   * began.
-   */
+  /** Two sets that begin within this time of each other may be numbered out of order, for example when the schedule moves to another process. That is tolerated, because each set still has all writes from before its own start. */
   private static final Duration OVERLAP = Duration.ofMinutes(1);
 
   private SetChoice() {}
@@ -108,7 +104,7 @@ public final class SetChoice {
   }
 
   /**
-   * Returns the complete sets that have later writes, although their numbers are not higher.
+   * Returns the complete sets that have later writes than the chosen set, although their numbers are not higher.
    *
    * @throws OperatorException if such a set has a lower number, and began more than {@link
    *     #OVERLAP} before or after the chosen one

@@ -59,7 +59,7 @@ final class SetSchedule {
 
   /**
    * @param self the Artery address of this process
-   * @param separate writes the backups while a process of an older release runs
+   * @param separate the per-group schedule, which is used instead while any process runs an older release
    */
   SetSchedule(
       ActorSystem<?> system,

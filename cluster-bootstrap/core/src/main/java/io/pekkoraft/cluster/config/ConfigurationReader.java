@@ -115,10 +115,7 @@ public final class ConfigurationReader {
     return wanted.compareTo(longest) < 0 ? wanted : longest;
   }
 
-  /**
-   * An unlisted process with a data directory is probably a member with a misspelled id. As a
-   * client it would be ready, while its groups lacked a voter.
-   */
+  /** Returns the error for a process that has a data directory but is not listed. It is probably a member with a misspelled id. If it ran as a client, it would report that it is ready, and nobody would notice that its groups lack a voter. */
   private static OperatorException notListed(String id, List<ListedMember> members) {
     return OperatorException.configuration(
         ID
@@ -317,8 +314,9 @@ public final class ConfigurationReader {
     if (entry.hasPath("http-port")) {
       port(entry, "http-port");
     }
-    // With discovery, listed addresses are dropped, so that founders do not compare them.
     boolean witness = entry.hasPath("witness") && entry.getBoolean("witness");
+    // Unless the addresses come from the configuration, any host and port are ignored. Founders
+    // compare their lists, and an unused address must not make the lists differ.
     return from == From.CONFIGURATION
         ? new ListedMember(id, host(entry), port(entry, "port"), witness)
         : new ListedMember(id, "", 0, witness);

@@ -9,7 +9,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of {@code pekko-raft-dev.conf} that other settings cannot express. */
+/** Implements development mode ({@code pekko-raft-dev.conf}) where settings alone are not enough. */
 public final class Development {
   private static final Logger LOG = LoggerFactory.getLogger(Development.class);
   private static final String SETTING = "pekko-raft.node.development";
@@ -21,9 +21,9 @@ public final class Development {
   }
 
   /**
-   * Call this before the data directory is opened.
+   * Checks the settings for development mode. Call this before the data directory is opened.
    *
-   * @throws OperatorException if there are other members, which would each form their own Cluster
+   * @throws OperatorException unless this process is the only member. In this mode, each node forms its own Cluster
    */
   public static void prepare(NodeConfiguration node) {
     Path directory = node.dataDirectory();

@@ -71,9 +71,7 @@ public record Library(
     }
   }
 
-  /**
-   * Returns the jar's file name, which usually has the version. A nested jar's URL ends in "!/".
-   */
+  /** Returns the jar's file name, which usually contains the version. The trailing "!/" of a nested jar's URL is removed. */
   private static String jarOf(Class<?> type) {
     CodeSource source = type.getProtectionDomain().getCodeSource();
     if (source == null || source.getLocation() == null) {

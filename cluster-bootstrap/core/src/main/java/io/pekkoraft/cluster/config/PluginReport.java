@@ -114,7 +114,7 @@ public final class PluginReport {
     }
   }
 
-  /** An application may have copied one of our sections to another id. */
+  /** Compares plugins by class, because an application may have copied one of our sections to another plugin id. */
   private static boolean hasSameClass(Config config, String plugin, String ours) {
     return value(config, plugin + CLASS).equals(value(config, ours + CLASS));
   }

@@ -64,9 +64,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Map<String, DeletionFile> deletions;
 
-  /**
-   * By group name, a callback that closes the files which stay open after the member has stopped.
-   */
+  /** The callbacks of {@link #beforeReplacing}, by group name. Each closes the files that stay open after its member has stopped. */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
   /** Caches the names of all set-aside directories. Null if they have to be listed again. */
@@ -189,7 +187,8 @@ public final class DataDirectory implements AutoCloseable {
     }
     GroupDirectory found = part(name);
     if (found.hasReturned() && !found.isLater()) {
-      // The first member must not run again. The new incarnation has no log, so it will rejoin.
+      // A replacement member has run here, but its incarnation is lost. The original incarnation
+      // must not be reused, so draw a new one. It has no log, so the member will rejoin.
       LOG.warn(
           "the data directory {} has lost the {} entry of '{}'", path, IncarnationsFile.NAME, name);
       incarnations.put(name, anotherIncarnation());
@@ -359,10 +358,7 @@ public final class DataDirectory implements AutoCloseable {
     deletion.write(files, name);
   }
 
-  /**
-   * On a disk that ignores case, deleting "Counter" would remove the files of "counter", or replace
-   * the record of its deletion.
-   */
+  /** Rejects a name that differs from another group's only in case. On a case-insensitive disk, deleting "Counter" would remove the files of "counter", or overwrite its deletion record. */
   private void requireExactCase(String name) throws IOException {
     String other = inOtherCase(name);
     if (other != null) {
@@ -374,7 +370,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Two groups must not share a directory, or the record of a deletion. */
+  /** Rejects a name whose directory or deletion record would be shared with another group, because the disk ignores case. */
   private void requireOwnFiles(String name) throws IOException {
     if (provider instanceof DirectoryStorageProvider && LocalDirectory.ignoresCase(path)) {
       String other = inOtherCase(name);
@@ -466,10 +462,7 @@ public final class DataDirectory implements AutoCloseable {
     files.close();
   }
 
-  /**
-   * A deletion or a rejoin may outlive its actor system, and must not write after the lock is
-   * released.
-   */
+  /** Prevents writes after the directory is unlocked. A deletion or a rejoin may still be running when its actor system has terminated. */
   private void requireOpen() throws IOException {
     if (isClosed) {
       throw new IOException("the data directory was closed, because the actor system has ended");

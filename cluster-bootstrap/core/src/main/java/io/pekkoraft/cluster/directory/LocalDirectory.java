@@ -19,10 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks that a data directory on the local file system has no symbolic links or unrelated files,
- * and that other users have no access to it.
- */
+/** Prepares a data directory on the local file system: creates it if necessary, and keeps other users out of it. The directory is rejected if it, or one of its main entries, is a symbolic link. A directory without a node's data must be empty. */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";
 
@@ -117,10 +114,7 @@ public final class LocalDirectory {
     }
   }
 
-  /**
-   * Also checks the error text, because for a bind mount Java reports the flags of the whole file
-   * system.
-   */
+  /** Whether the directory is mounted read-only. The error text is checked too, because for a bind mount Java reports the flags of the whole file system. */
   private static boolean isReadOnly(Path directory, FileSystemException refused)
       throws IOException {
     return Files.getFileStore(directory).isReadOnly()

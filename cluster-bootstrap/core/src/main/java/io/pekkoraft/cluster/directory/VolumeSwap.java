@@ -33,9 +33,7 @@ public final class VolumeSwap {
 
   private VolumeSwap() {}
 
-  /**
-   * Whether an exchange leaves this file in place, like the lock file and its own subdirectories.
-   */
+  /** Whether an exchange leaves this file in place. Examples are the lock file and the subdirectories that exchanges create. */
   public static boolean isBesideContent(Path file) {
     return OWN.matcher(String.valueOf(file.getFileName())).matches()
         || LocalDirectory.mayPrecedeIdentity(file);

@@ -175,10 +175,7 @@ public final class Formation {
     tell(new Restart(settings));
   }
 
-  /**
-   * Permits the founders to form the group. This member ignores that unless it is one of them, with
-   * its present data directory.
-   */
+  /** Permits the founders to form the group. This member ignores the permission unless it names the member's id and current incarnation. */
   public void permit(Configuration founders) {
     tell(new Permission(founders));
   }
@@ -223,10 +220,7 @@ public final class Formation {
     sleep.wakes();
   }
 
-  /**
-   * Reports a message from a member of another group with the same name. If this group has replaced
-   * that one, the sender is notified, because it would not ask while it has a leader.
-   */
+  /** Reports a message from a member of another group with the same name. If this group has replaced the sender's group, the sender is told so. It would not find out by itself, because a member that has a leader does not ask other nodes about its group. */
   public void heardOther(NodeId member, GroupIdentity group) {
     tell(new OtherGroupSeen(member, group));
   }

@@ -241,10 +241,7 @@ public final class FormationActor
     context.getSelf().tell(Internal.DECIDE);
   }
 
-  /**
-   * Watches for damage to the stored events. A formed group writes no more of them, so their loss
-   * would otherwise go unnoticed until a restart, which would unexpectedly cost the group a voter.
-   */
+  /** Watches for damage to the stored events. No more events are written once the group is formed, so the damage would otherwise go unnoticed until the next restart. The group would then lose a voter without warning. */
   private void watchJournal() {
     ActorRef<Command> self = context.getSelf();
     endWatch =

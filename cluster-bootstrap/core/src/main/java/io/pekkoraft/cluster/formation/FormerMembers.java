@@ -8,9 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises a newcomer that was removed while it was still catching up. It does not know that it
- * was ever admitted, so it goes on asking to join. Also recognises the members of a group that a
- * repair has replaced. Safe to use from any thread.
+ * Remembers removed members and replaced groups. A newcomer that is removed while it catches up does not know that it was ever admitted. It keeps asking to join, and must not be admitted again. Likewise, a node must not join a group that a restore or recovery has replaced. Thread-safe.
  */
 @InternalApi
 public final class FormerMembers {

@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the node is joining, has no leader or doubts an address, and it answers such requests from other
  * nodes. Runs in the {@link FormationActor}.
  *
- * <p>A sleeping follower stops contacting a sole founder only if the leader says that the founder
- * sleeps too, and the follower is connected to it. A connection alone does not show that the
- * process has a member.
+ * <p>Members also announce the group periodically to a node that founded it alone; see {@link #tellSoleFounder}. A sleeping follower pauses these announcements only if it is connected to the founder, and the leader says that the founder sleeps too. A connection alone does not show that the founder's process still has its member.
  */
 final class MemberDiscovery {
   private final Settings settings;
@@ -150,10 +148,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the listed or invited nodes
-   * that are not in it. They must be notified: they may still have a majority of the replaced
-   * group, and would then never ask. Other addresses are not notified, so that a trial restore with
-   * its own member list cannot stop the original group.
+   * If this member leads a recovered group, returns the addresses of the listed or invited nodes that are not in it. They must be told of the recovery: if they still have a majority of the replaced group, they would never ask about it. Other addresses are not told, so that a trial restore with its own member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -209,10 +204,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * Returns the other members whose settings may list only themselves. After a disk loss they have
-   * no node to ask, so the group is announced to them periodically. They are the sole founder and,
-   * after the repair of a single group, all invited nodes, which keep their settings. While this
-   * member sleeps, it skips any member whose failure would wake it.
+   * Returns the members to which the group is announced periodically. Their settings may list only themselves, so after a disk loss they would have no node to ask. They are the sole founder, and any nodes that the proposal {@linkplain Proposal#invites invites}. While this member sleeps, it skips any member whose failure would wake it.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();

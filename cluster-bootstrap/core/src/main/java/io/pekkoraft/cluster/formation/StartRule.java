@@ -34,8 +34,7 @@ import org.apache.pekko.annotation.InternalApi;
  * lists only itself forms the group without asking. It abandons that group when the members of the
  * earlier one contact it.
  *
- * <p>A founder that lists only itself also forms the group after damage to its log, if neither that
- * log nor its data directory shows a trace of the group, because no other member could readmit it.
+ * <p>No other member could readmit a founder that lists only itself. So such a founder forms the group even if the shared write-ahead log is damaged, provided that neither that log nor the data directory shows a trace of the group.
  *
  * <p>With {@code join}, a removed member that starts on an empty disk is admitted again, because it
  * looks like a new machine with that name.
@@ -60,7 +59,7 @@ public final class StartRule {
 
   private static Start withoutGroup(StartFacts member) {
     boolean isSoleFounder = isSoleFounder(member);
-    // A sole founder replaces its member only if it has learned of an existing group.
+    // A sole founder's member is replaced only after the founder has learned of an existing group.
     boolean groupExists =
         member.has(WAS_TOLD)
             || member.has(HAD_MEMBER)

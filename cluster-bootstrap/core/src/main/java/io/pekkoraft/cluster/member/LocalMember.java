@@ -191,7 +191,7 @@ public final class LocalMember extends MemberRequests {
     return membership.directory().wasStarted();
   }
 
-  /** Whether this member has run, and its node formed the group, with this or an earlier disk. */
+  /** Whether this member has run and its node is one of the group's founders, even if it has lost its disk since. */
   public boolean isFounder() {
     return isFounder;
   }
@@ -319,7 +319,7 @@ public final class LocalMember extends MemberRequests {
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 
-  /** Remarks stay out of {@link #status}, where they would make a learner unready. */
+  /** Appends remarks to the status for {@link #why}. {@link #status} omits them, because a learner is not ready while its status has a reason. */
   private static RaftStatus with(String remarks, RaftStatus status) {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
   }
@@ -345,7 +345,8 @@ public final class LocalMember extends MemberRequests {
   /** Adds the problems from outside the Raft protocol to the status's reason. */
   private RaftStatus explained(RaftStatus status) {
     String degraded = lifecycle.state() instanceof Degraded state ? state.warning() : "";
-    // A reason makes a learner unready, so quarantines are omitted for a learner that has a leader.
+    // A learner is not ready while its status has a reason, so a learner that has a leader does not
+    // report quarantines.
     boolean needsOthers = status.leader() == null || status.configuration().isVoter(status.node());
     return status.withReason(
         joined(

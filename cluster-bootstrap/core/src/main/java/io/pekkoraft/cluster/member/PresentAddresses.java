@@ -22,9 +22,7 @@ final class PresentAddresses {
     return remembered.withAddresses(member -> address(member, book, log));
   }
 
-  /**
-   * Updates the addresses in a status, because the log keeps those with which the members joined.
-   */
+  /** Replaces the addresses in a status with the current ones. The log still has the address at which each member joined. */
   static RaftStatus in(RaftStatus status, AddressBook book) {
     Configuration present =
         status

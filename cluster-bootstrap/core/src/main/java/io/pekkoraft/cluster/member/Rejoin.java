@@ -34,7 +34,7 @@ final class Rejoin {
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"
           + " process and run bin/raft recover; if too little is left for that, restore a backup.";
 
-  /** Advice for a group whose first start was interrupted, or was hit by the damage. */
+  /** Advice for a group whose log was never initialized, so that it may have no data to lose. */
   private static final String DELETE_IF_NEW =
       " If this group is new and has never had any data, stop it, call PekkoRaft.delete"
           + " for it, and then start it again.";
@@ -99,10 +99,7 @@ final class Rejoin {
   }
 
   /**
-   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log
-   * cannot tell which groups have lost events, it rejects all groups that it does not know. But a
-   * group without a directory has lost nothing. Members of larger groups simply rejoin, which is
-   * always safe, whereas a sole founder has no other member to readmit it.
+   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups that it does not know. But a group whose directory was just created has lost nothing. Only a sole founder needs this exception, because no other member can readmit it. Members of larger groups simply rejoin.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();

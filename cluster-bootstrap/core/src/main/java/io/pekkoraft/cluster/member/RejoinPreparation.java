@@ -51,7 +51,8 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    // Declare that id first: after a crash, only a rejected formation id causes a retry.
+    // Declare that id before the formation's id, because after a crash this preparation is repeated
+    // only if the formation's id is still rejected.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }

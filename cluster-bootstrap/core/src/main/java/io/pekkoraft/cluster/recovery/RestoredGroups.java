@@ -25,8 +25,7 @@ import java.util.List;
 /**
  * Writes groups from their backups into a new data directory.
  *
- * <p>A restore under another cluster name begins its own formation, because clients do not know
- * that name and would follow the copy.
+ * <p>A group that is restored under another cluster name gets an incarnation that is unrelated to the original's. Clients do not know the cluster name, so they would otherwise mistake the copy for the original's successor.
  */
 public final class RestoredGroups {
   private RestoredGroups() {}

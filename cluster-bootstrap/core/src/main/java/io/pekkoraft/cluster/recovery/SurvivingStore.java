@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds and copies a store in a survivor's data directory, such as that of the replicated journal.
- * A recovered log that begins at a commit of the store is useless without that store.
+ * If a log was compacted up to the state in its store, it cannot be recovered without that store.
  */
 final class SurvivingStore {
   /** RocksDB never changes a table file, so two directories can share it. */

@@ -111,7 +111,7 @@ public final class Survivor implements AutoCloseable {
       return isBeforeAdmission ? !NO_COMMANDS.equals(defect) : isCommit(snapshot, id());
     }
 
-    /** Returns this part for a recovery with another node's store: unusable if it needs its own. */
+    /** Returns this part as seen by a recovery that uses another node's store. The result has a defect if this part needs its own store. */
     Part withoutStore() {
       String why =
           "its state is in a store of its own, and another one is used. A store outside the data"
@@ -218,10 +218,7 @@ public final class Survivor implements AutoCloseable {
     return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
   }
 
-  /**
-   * Whether the descriptor refers to a commit of the member's own store. It then names no file, but
-   * neither does a witness's descriptor.
-   */
+  /** Whether the descriptor refers to a commit of the member's own store. Such a descriptor names no file. A witness's descriptor names none either, so witnesses are excluded. */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
     return !snapshot.hasState() && member != null && !member.witness();
@@ -258,7 +255,8 @@ public final class Survivor implements AutoCloseable {
       }
       NodeState state =
           stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
-      // A store may begin at a snapshot from before its member was admitted.
+      // A full member's log can look like a witness's, if its store begins at a snapshot from
+      // before the member was admitted. The existence of the store tells them apart.
       String defect =
           owner.witness() || (isOfWitness(stored.log()) && !SurvivingStore.exists(path, group, own))
               ? NO_COMMANDS

@@ -29,11 +29,7 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
- * the singletons of this process have stopped. A member also waits for the singletons of other
- * processes that shut down, because those need a majority for their leases and their journal. If
- * fewer than a majority of the members stay up, the member first waits a few seconds for the other
- * hosts to begin their shutdown.
+ * Delays a coordinated shutdown until the singletons of this process have stopped. It uses the phase in which Pekko waits for its own singletons. A member also waits for the singletons of other processes that are shutting down, because those singletons need a majority for their leases and their journal. If no majority will stay up, the member first gives the other processes with singletons a few seconds to begin their shutdown.
  *
  * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by
  * looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot
@@ -44,7 +40,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
   private static final String PHASE = CoordinatedShutdown.PhaseClusterExiting();
 
-  /** A member waits for others in two more phases, because it may be ahead of their shutdowns. */
+  /** The phases in which the barrier waits. In the last two, a member waits only for other processes, whose shutdown may be behind its own. */
   private static final List<String> PHASES =
       List.of(
           PHASE,
@@ -54,7 +50,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Duration INTERVAL = Duration.ofMillis(25);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Kubernetes and Docker Compose signal the processes of a full stop up to this far apart. */
+  /** The longest expected gap between the stop signals when Kubernetes or Docker Compose stops all processes. */
   private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
 
   /** After this many election timeouts without a leader, the majority is assumed to be lost. */
@@ -201,7 +197,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
       pass();
       return;
     }
-    // A phase that times out aborts the shutdown if it has `recover = off`.
+    // Give up just before the phase times out. With `recover = off`, a timeout aborts the shutdown.
     long millis =
         CoordinatedShutdown.get(getContext().getSystem()).timeout(await.phase()).toMillis();
     Duration limit = Duration.ofMillis(millis - Math.min(millis / 10, 500));
@@ -236,8 +232,8 @@ final class HandOverBarrier extends AbstractActorWithTimers {
         awaitsAnswer |= !answered.contains(host) && now - awaitedNanos < LOOKUP_TIMEOUT.toNanos();
       }
     }
-    // The signals of a full stop do not arrive at the same instant. After a release, the host and
-    // the other members still have to learn that it is committed.
+    // Wait a little longer after the last need. Stop signals do not reach all processes at once,
+    // and the others still have to learn that the release of a singleton is committed.
     boolean isInGrace = now - neededNanos < settings.electionTimeout().toNanos() / 2;
     boolean awaitsHost =
         mayHostFollow && now - neededNanos < LONGEST_SKEW.toNanos() && !doesMajorityStay();

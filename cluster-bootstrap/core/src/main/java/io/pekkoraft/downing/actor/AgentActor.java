@@ -130,8 +130,8 @@ final class AgentActor extends AbstractBehavior<Object> {
       unanswered++;
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
     }
-    // After a graceful leave, the actors have had time to stop, and the node must end within its
-    // removal margin.
+    // Wait for stopping actors, except after a graceful leave. In that case they have had time to
+    // stop, and the node must end within its removal margin.
     boolean awaitsStop = gate.isStopping() && agent.resigned() != Expulsion.Cause.LEFT;
     if (resign != null && (report == null || !awaitsExpulsion(resign, now)) && !awaitsStop) {
       resign.recorded().complete(Done.done());
@@ -158,7 +158,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   private Behavior<Object> onEnvelope(DowningEnvelope envelope) {
     if (envelope.message() instanceof Verdict verdict) {
       long now = clock.monotonicNanos();
-      update(now); // A pause that this verdict ends is still logged and counted.
+      update(now); // Before the reply renews the lease, so that any pause is logged and counted.
       agent.onVerdict(verdict, now);
       // If the leader is of another epoch, keep reporting to all members.
       if (!envelope.relayed() && verdict.epoch() == agent.epoch()) {

@@ -126,9 +126,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     }
   }
 
-  /**
-   * Looks up the leader only while reports need relaying, which a healthy Cluster does not need.
-   */
+  /** Asks the local member who leads, but only while reports need relaying. In a healthy Cluster, nodes report directly to the leader. */
   private void askForStatus() {
     if (needsLeader) {
       group.status().thenAccept(getContext().getSelf()::tell);

@@ -23,7 +23,7 @@ import scala.Function1;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Finds the mailbox that an entity or singleton would have without the gate.
+ * Finds the mailbox that an entity or singleton would have without {@link GatedMailbox}.
  *
  * <p>Pekko overwrites the mailbox in an actor's {@code Props} with that of the deployment. The
  * application's {@code Props} survive only in the closure that creates the shard or the singleton's
@@ -72,7 +72,7 @@ final class ChosenMailbox {
             props, system.dispatchers().lookup(props.dispatcher()).configurator().config());
   }
 
-  /** A classic stash takes its capacity from the settings of the mailbox in the deployment. */
+  /** Warns if the chosen mailbox sets a stash capacity. That setting has no effect, because a classic stash reads the settings of the deployment's mailbox. */
   private static void warnOfStash(Props chosen, ActorSystem system) {
     Config config = system.settings().config();
     String own = chosen.deploy().mailbox() + ".stash-capacity";
@@ -113,7 +113,7 @@ final class ChosenMailbox {
     if (value instanceof org.apache.pekko.actor.typed.Props typed) {
       return Adapter.props(Behaviors::empty, typed);
     }
-    // The application's own closures may hold the Props of other actors.
+    // Search only Pekko's closures, because the application's may hold the Props of other actors.
     boolean isPekkos =
         (value instanceof Function0 || value instanceof Function1)
             && value.getClass().getName().startsWith("org.apache.pekko.cluster.");

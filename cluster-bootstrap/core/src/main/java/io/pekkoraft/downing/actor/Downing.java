@@ -27,8 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of downing: the arbiter if it has a member of the coordination group,
- * and the agent if it is a node of a Pekko Cluster.
+ * Starts this process's part of downing. A process with a member of the coordination group runs the arbiter, which grants node leases and expels nodes. A node of a Pekko Cluster runs the agent, which keeps the node's lease.
  */
 public final class Downing {
 
@@ -124,7 +123,7 @@ public final class Downing {
             settings.agentName(),
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
             envelope -> members.addresses().contains(envelope.from()));
-    // The phases that hand shards and singletons over have ended, possibly by their timeouts.
+    // Resign in this phase, because the handover of shards and singletons has ended or timed out.
     String phase = CoordinatedShutdown.PhaseClusterExitingDone();
     long limitNanos = CoordinatedShutdown.get(system).timeout(phase).toNanos() / 5 * 4;
     CoordinatedShutdown.get(system)

@@ -154,10 +154,7 @@ final class Gate implements Extension {
     return false;
   }
 
-  /**
-   * Called at each tick and each renewal, so an actor that begins to wait during one call is woken
-   * by the next.
-   */
+  /** Applies the node's state, and wakes the waiting actors if they may run. It is called at each tick and each lease renewal, so an actor that begins to wait during one call is woken by the next. */
   void update(State present, long nowNanos) {
     boolean beginsToStop = !hasGivenUp() && (present == State.STOPPED || present == State.ENDED);
     if (present == State.PAUSED) {
@@ -180,10 +177,7 @@ final class Gate implements Extension {
     }
   }
 
-  /**
-   * Warns once that the include changes the store of remembered entities, which drops those in the
-   * default store.
-   */
+  /** Warns once if {@code pekko-raft-cluster.conf} has changed the store of remembered entities. Entities that were remembered in the default store then no longer start. */
   void warnOfRememberedEntities() {
     String store = "pekko.cluster.sharding.remember-entities-store";
     if (SettingOrigins.isIncluded(system.settings().config(), store)
@@ -204,7 +198,8 @@ final class Gate implements Extension {
       return CompletableFuture.completedFuture(true);
     }
     if (refusesSingletons && names.isOfManager(name)) {
-      return new CompletableFuture<>(); // Pekko would ask again after each refusal.
+      // Never answer, because Pekko would ask again after each refusal.
+      return new CompletableFuture<>();
     }
     Request earlier = wanted.get(name);
     Request request =
@@ -219,7 +214,7 @@ final class Gate implements Extension {
     return request.answer();
   }
 
-  /** Pekko's shutdown would not wait for a singleton that starts on an exiting node. */
+  /** Stops granting leases to singletons, because Pekko's shutdown would not wait for one that starts on an exiting node. */
   synchronized void refuseFurtherSingletons() {
     refusesSingletons = true;
   }

@@ -34,7 +34,8 @@ final class GateCheck {
     String guardian = guardian(config);
     requireGate(system, List.of(guardian), 4);
     requireGate(system, List.of(SINGLETONS + "*"), 2);
-    // Pekko follows the most specific entry, even if that leads to no deployment for the actor.
+    // Check the application's entries too. Pekko follows the most specific path, so such an entry
+    // can hide the gated one even from actors that it does not match.
     for (String key : config.getObject("pekko.actor.deployment").keySet()) {
       List<String> path = List.of(key.replaceFirst("^/", "").split("/", -1));
       if (path.get(0).equals(guardian)) {
@@ -65,10 +66,7 @@ final class GateCheck {
         "Pekko would be slow to remove an expelled node");
   }
 
-  /**
-   * Logs the effects of the include, because it overrides earlier settings and the defaults of
-   * other libraries.
-   */
+  /** Logs the effects of {@code pekko-raft-cluster.conf}, because that file overrides earlier settings and the defaults of other libraries. */
   static void announceInclude(ActorSystem<?> system) {
     Config config = system.settings().config();
     for (String key : hiddenDeployments(system)) {

@@ -16,13 +16,13 @@ final class LocalWork {
   private final String sharding;
   private final Set<ActorRef> gated;
 
-  /** A classic singleton may lack the gate, so singletons are found through their managers. */
+  /** Singletons are found through their managers, because a classic singleton may have no {@link GatedMailbox}. */
   private final Set<ActorRef> managers = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isHandOffOver;
 
   /**
-   * @param gated the actors that have the gate and have not ended
+   * @param gated the live actors that have a {@link GatedMailbox}
    */
   LocalWork(ActorSystem<?> system, Set<ActorRef> gated) {
     sharding = "/system/" + GateCheck.guardian(system.settings().config()) + "/";

@@ -44,7 +44,8 @@ final class NodeLiveness {
   Sign of(ClusterNode node) {
     long present = bootIdAt.applyAsLong(node.address());
     if (present == 0) {
-      // Until this node has been reached, a refusal may be that of its predecessor.
+      // A refused connection counts only once this node has been reached. Before that, it may only
+      // show that an earlier process at this address has ended.
       return bootIds.containsKey(node) && refuses.test(node.address()) ? Sign.REFUSES : Sign.NONE;
     }
     return bootIds.getOrDefault(node, present) == present ? Sign.ANSWERS : Sign.REPLACED;

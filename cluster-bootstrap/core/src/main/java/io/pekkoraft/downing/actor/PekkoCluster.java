@@ -97,7 +97,8 @@ final class PekkoCluster implements ClusterMembership {
     if (event instanceof ClusterEvent.MemberEvent change) {
       onMember(change, agent);
     } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {
-      // Pekko next announces all nodes as removed. Resigning keeps that out of the reports.
+      // Pekko now announces all nodes as removed, although they may still run. Resign first, so
+      // that the agent does not report those removals to the leader.
       hadStayingMember = hasStayingMember();
       agent.resign(Expulsion.Cause.LEFT);
     } else if (event instanceof QuarantinedEvent by) {
@@ -130,7 +131,8 @@ final class PekkoCluster implements ClusterMembership {
     } else if (member.status().equals(MemberStatus.down())) {
       Transport.of(system).expectQuarantine(node.uid());
       if (node.equals(self())) {
-        gate.onReplaced(); // Gossip can be quicker than the verdict.
+        // Gossip may mark this node as down before the notice of its expulsion arrives.
+        gate.onReplaced();
       }
       agent.onDowned(node);
       exitIfSelf(node);
@@ -260,9 +262,7 @@ final class PekkoCluster implements ClusterMembership {
    * coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s
    * for the expelled node's reply.
    *
-   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. It is therefore
-   * applied only by a process that can still send the verdict: one with an arbiter and a direct
-   * connection to the node.
+   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. So a process quarantines the node only if it can deliver that notice itself. That takes a member of the coordination group and a direct connection to the node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

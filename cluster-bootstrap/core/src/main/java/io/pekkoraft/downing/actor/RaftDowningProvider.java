@@ -10,9 +10,7 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does
- * the work, and starts without this class, because it also runs beside the Split Brain Resolver
- * during a rolling switch.
+ * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does the work. This class does not start that actor, because it must also run while an application still uses the Split Brain Resolver during a rolling switch.
  */
 public final class RaftDowningProvider extends DowningProvider {
 
@@ -42,7 +40,7 @@ public final class RaftDowningProvider extends DowningProvider {
     return FiniteDuration.apply(100, TimeUnit.MILLISECONDS);
   }
 
-  /** Without an actor, Pekko would log that nodes have to be downed by hand. */
+  /** Returns an actor that does nothing. Without one, Pekko would log that nodes have to be downed by hand. */
   @Override
   public Option<Props> downingActorProps() {
     return Option.apply(Props.empty());

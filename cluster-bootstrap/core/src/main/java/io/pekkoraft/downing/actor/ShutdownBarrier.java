@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the
  * start of its shutdown until those actors have stopped. It removes its own marker before it waits
  * for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko
- * stops those actors, and is limited by that phase's timeout. Adding a new phase would override the
- * application's phase order.
+ * stops those actors, and is limited by that phase's timeout. The barrier has no phase of its own, because adding one would override the application's phase order.
  */
 final class ShutdownBarrier {
-  /** Entities may block the default dispatcher. */
+  /** The barrier avoids the default dispatcher, because entities may block it. */
   private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
 
   private static final String ENTITIES = "pekko-raft-stopping-entities";
@@ -64,7 +63,8 @@ final class ShutdownBarrier {
     Gate gate = Gate.of(system);
     ShutdownBarrier entities =
         new ShutdownBarrier(system, () -> hasMember, ENTITIES, gate.work()::hasEntities);
-    // The last tenth of the phase lets all nodes learn of overdue entities before the removal.
+    // Wait for only 90% of the phase. If entities are still running then, the rest of the phase
+    // lets the other nodes learn of that before this node is removed.
     entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
     var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
     BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();

@@ -81,7 +81,7 @@ class ActorsAndStreamsTest {
   }
 
   @Test
-  void the_examples_of_the_page_run() {
+  void the_documented_examples_run() {
     List<Integer> ports = FreePorts.take(2);
     String node = "pekko-raft.node { id = a, data-dir = \"%s\" }".formatted(temp);
     ActorTestKit a = start(ports.get(0), ports.get(0), node);

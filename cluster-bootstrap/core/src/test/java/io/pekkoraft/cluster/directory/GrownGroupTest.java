@@ -116,7 +116,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void another_group_that_has_lost_its_only_log_is_not_formed_again_until_it_is_deleted() {
+  void a_one_member_group_must_be_deleted_before_it_forms_again_after_losing_its_log() {
     GroupIdentity established = grow();
     startNewGroup();
     group.restartWithoutLog("a");
@@ -226,7 +226,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_leftover_of_an_abandoned_group_does_not_make_the_founder_give_up_its_data() {
+  void the_founder_keeps_its_data_when_one_member_of_an_abandoned_group_returns() {
     grow();
     group.cluster.crash("b");
     group.cluster.crash("c");

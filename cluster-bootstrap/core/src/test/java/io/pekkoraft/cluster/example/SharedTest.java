@@ -310,7 +310,7 @@ class SharedTest {
 
   /** The first reply can be this late when a process starts on a busy machine. */
   @Test
-  void a_lock_or_key_granted_later_than_the_time_to_live_is_still_held() {
+  void a_lock_or_key_is_held_even_if_its_grant_took_longer_than_the_time_to_live() {
     RaftStructures late =
         cluster.on(
             b,

@@ -77,7 +77,7 @@ class LostGroupTest {
   }
 
   @Test
-  void a_majority_whose_only_full_member_is_behind_the_witness_can_be_recovered()
+  void a_group_needs_recovery_if_its_only_surviving_full_member_is_behind_the_witness()
       throws IOException {
     Configuration members = voters("a", "b", WITNESS);
     LostGroup behind = lost(survivor("a", members, 3), survivor(WITNESS, members, 5));
@@ -89,7 +89,7 @@ class LostGroupTest {
   }
 
   @Test
-  void an_emptied_group_replaces_the_present_one_and_not_a_second_group_that_was_set_aside()
+  void emptying_a_group_ignores_a_second_group_that_was_set_aside()
       throws IOException {
     Part present = survivor("a", voters("a", "b", "c"), 3);
     Part second = ofSecondGroup(present, true);
@@ -152,7 +152,7 @@ class LostGroupTest {
   }
 
   @Test
-  void the_plan_says_that_writes_may_be_lost_if_the_last_change_of_members_may_be_uncommitted()
+  void the_plan_warns_of_lost_writes_if_the_last_membership_change_may_be_uncommitted()
       throws IOException {
     Configuration three = voters("a", "b", "c");
     Configuration removal = three.jointWith(voters("a", "b"));

@@ -65,7 +65,7 @@ class MergedLogTest {
   }
 
   @Test
-  void the_newest_log_may_follow_the_snapshot_but_an_older_log_only_without_conflicts()
+  void an_older_log_may_follow_the_snapshot_only_if_no_other_log_conflicts_with_it()
       throws IOException {
     assertThat(joined(part(1, DEPOSED, ELECTED))).containsExactly(ELECTED);
     assertThat(joined(part(1, ELECTED, BEHIND_A_GAP))).containsExactly(ELECTED);

@@ -54,7 +54,7 @@ class DowningStatusTest {
   }
 
   @Test
-  void a_stuck_cut_is_announced_once_with_its_links() {
+  void an_unresolvable_network_cut_is_reported_once_with_its_broken_links() {
     status.cut("a cannot reach b", true);
     status.cut("a cannot reach b", true);
     assertThat(status.isStuckAtCut()).isTrue();

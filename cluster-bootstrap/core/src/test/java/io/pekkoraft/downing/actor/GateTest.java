@@ -152,7 +152,7 @@ class GateTest {
   }
 
   @Test
-  void only_a_stop_message_passes_when_the_node_has_given_up_and_it_passes_once() {
+  void only_the_stop_message_is_delivered_after_the_node_stops_waiting_for_a_lease() {
     var classic = kit.system().classicSystem();
     ActorRef shard = shard();
     MessageQueue queue = queueBelow(shard);
@@ -198,7 +198,7 @@ class GateTest {
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
   }
 
-  /** After a long freeze, the shard passivates its idle entities before the verdict arrives. */
+  /** After a long freeze, the shard passivates its idle entities before the node learns of its expulsion. */
   @Test
   void a_stop_message_that_already_waits_does_not_pass_on_an_expelled_node() {
     var classic = kit.system().classicSystem();
@@ -240,7 +240,7 @@ class GateTest {
   }
 
   @Test
-  void an_entity_that_is_stopped_by_force_counts_until_its_handler_returns() {
+  void a_killed_entity_counts_as_running_until_its_handler_returns() {
     var probe = kit.createTestProbe();
     CountDownLatch mayReturn = new CountDownLatch(1);
     Props busy =

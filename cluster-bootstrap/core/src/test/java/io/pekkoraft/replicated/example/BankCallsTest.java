@@ -56,7 +56,7 @@ class BankCallsTest {
   }
 
   @Test
-  void reads_keys_remote_handles_and_failures_work_as_the_page_says() {
+  void reads_keys_remote_handles_and_failures_work_as_documented() {
     try (ApplicationCluster cluster = start()) {
       call(cluster, "a", BankCalls::awaitGroup);
       assertThat(call(cluster, "a", BankCalls::depositOnce)).isEqualTo(100);
