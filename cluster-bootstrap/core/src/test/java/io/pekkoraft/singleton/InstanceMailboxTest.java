@@ -115,7 +115,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_seconds_with_a_lease() {
+  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_unpaused_seconds() {
     startPaused(RaftSingletonActor.of(listener, "one"), 1);
     run(() -> session.hold(NAME, 1));
     run(() -> session.offered(NAME).handOver(1));

@@ -138,7 +138,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void a_remote_data_center_is_refused_and_a_local_data_center_or_a_lease_causes_a_warning() {
+  void a_remote_data_center_is_refused_and_unused_settings_cause_warnings() {
     ClusterSingletonSettings settings = ClusterSingletonSettings.create(system);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> init("one", settings.withDataCenter("there")))
@@ -166,7 +166,7 @@ class RaftClusterSingletonTest {
         .init(SingletonActor.of(counter(), name).withSettings(settings));
   }
 
-  /** Pekko does not support replacing {@code ClusterSingleton}, so an upgrade could change it. */
+  /** Detects changes in a Pekko upgrade, because Pekko does not officially support replacing {@code ClusterSingleton}. */
   @Test
   void pekkos_singleton_classes_have_the_expected_methods_and_fields() {
     assertThat(

@@ -348,7 +348,7 @@ class TenureTest {
   }
 
   @Test
-  void the_proxy_does_not_go_back_to_a_tenure_that_has_ended_here() throws Exception {
+  void the_proxy_does_not_go_back_to_a_local_instance_that_has_ended() throws Exception {
     Location seven = assign(7);
     session.located(NAME, Optional.of(seven));
     proxy.tell("stop");

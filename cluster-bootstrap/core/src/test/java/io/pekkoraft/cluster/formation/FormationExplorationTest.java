@@ -31,7 +31,7 @@ class FormationExplorationTest {
 
   @Test
   @Tag("sweep")
-  void without_join_no_second_group_forms_while_the_first_is_reachable() {
+  void founders_without_join_form_no_second_group_while_a_member_of_the_first_reaches_them() {
     assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), this::runsTwoGroups)).isEmpty();
   }
 

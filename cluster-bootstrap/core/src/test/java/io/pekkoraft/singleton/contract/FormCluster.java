@@ -206,7 +206,7 @@ final class FormCluster {
         () -> subjects + " " + running().stream().map(node -> Cluster.get(node).state()).toList());
   }
 
-  /** Returns only after the actor has handled its earlier messages. */
+  /** Whether the actor exists. Returns only after the actor has handled its earlier messages. */
   static boolean isAlive(ActorSystem<?> system, ActorRef<String> actor) {
     return system
         .classicSystem()

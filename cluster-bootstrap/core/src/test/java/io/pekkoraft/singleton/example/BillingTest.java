@@ -22,7 +22,7 @@ class BillingTest {
   private final InvoiceTable table = new InvoiceTable();
 
   @Test
-  void numbers_go_on_after_a_failure_of_the_database_a_handover_and_a_crash() {
+  void numbering_continues_after_a_database_failure_a_handover_and_a_crash() {
     try (ApplicationCluster cluster = kit(Billing::start).start()) {
       String first = awaitHost(cluster);
       assertThat(next(cluster, cluster.others(first).get(0))).isEqualTo(1);

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Hands out consecutive invoice numbers: two instances would hand out the same ones. */
+/** Hands out consecutive invoice numbers. It must be a singleton, because two instances would hand out the same numbers. */
 // docs: begin actor
 public final class InvoiceNumbers {
   public sealed interface Command {}
