@@ -174,7 +174,7 @@ public final class DistantMember {
                 group,
                 process,
                 answer instanceof RemoteAnswer.Groups groups
-                    ? ", which has one of [" + GroupNames.brief(groups.all()) + "]"
+                    ? ", which hosts the groups [" + GroupNames.brief(groups.all()) + "]"
                     : ""));
   }
 }

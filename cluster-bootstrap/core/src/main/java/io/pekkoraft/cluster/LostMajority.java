@@ -61,7 +61,7 @@ public final class LostMajority implements AutoCloseable {
         emptied.add(new EmptiedGroup(survivors.get(0).owner().cluster(), name, parts));
       } else if (!parts.containsKey(name)) {
         throw OperatorException.refused(
-            "nothing is left of '%s' in these directories, which have %s. Name one that has it, restore it from a backup, or accept its loss with --empty"
+            "nothing is left of '%s' in these directories, which have %s. Name a directory that has the group, restore it from a backup, or accept its loss with --empty"
                 .formatted(name, parts.keySet()));
       }
     }
@@ -181,8 +181,8 @@ public final class LostMajority implements AutoCloseable {
     if (groups.stream().allMatch(LostGroup::canElect)) {
       throw OperatorException.refused(
           "no majority is lost: start the processes of these directories, and they go on by"
-              + " themselves. But never start an older copy of a directory: leave that one out"
-              + " here");
+              + " themselves. If one of them is an older copy, do not start it: repeat this command"
+              + " without it");
     }
     return groups;
   }

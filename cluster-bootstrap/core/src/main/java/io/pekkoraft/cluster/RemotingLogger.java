@@ -52,9 +52,9 @@ public final class RemotingLogger extends Slf4jLogger {
           Pattern.DOTALL);
 
   private static final String NO_SERIALIZER =
-      " It is lost: what is sent to another process, as to a singleton there or in answer, needs a"
-          + " serializer. Have its class implement an interface that"
-          + " pekko.actor.serialization-bindings binds to one, such as jackson-cbor"
+      " It is lost: every message or reply to another process needs a serializer. Have its class"
+          + " implement an interface that pekko.actor.serialization-bindings binds to a serializer,"
+          + " such as jackson-cbor"
           + " (docs/singleton.md).";
 
   /** Bounds the memory for reported peers. The limit is well above the size of a group. */
@@ -124,8 +124,8 @@ public final class RemotingLogger extends Slf4jLogger {
     if (reported.size() < MAX_REPORTED && reported.add(wrong.group("from") + wrong.group("to"))) {
       LOG.warn(
           "{} cannot reach this actor system: it looks for {}, and this is {}. The actor systems of"
-              + " all members have one name, and pekko-raft.node.members has the host and port of"
-              + " each one's pekko.remote.artery.canonical.",
+              + " all members must have the same name, and pekko-raft.node.members must list the"
+              + " host and port from each member's pekko.remote.artery.canonical.",
           wrong.group("from"),
           wrong.group("to"),
           wrong.group("here"));

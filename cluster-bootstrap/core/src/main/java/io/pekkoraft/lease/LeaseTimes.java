@@ -35,8 +35,8 @@ final class LeaseTimes {
               + least.toMillis()
               + " ms, "
               + ELECTION_TIMEOUTS
-              + " times pekko-raft.election-timeout, as every change of the leader would lose the"
-              + " lease otherwise; it is "
+              + " times pekko-raft.election-timeout, so that the lease survives a change of leader;"
+              + " it is "
               + timeToLive.toMillis()
               + " ms");
     }

@@ -88,7 +88,7 @@ final class GroupMeters implements NodeObserver {
     this.answered = timer("answered");
     this.lacks =
         MultiGauge.builder(PREFIX + "member.lacks")
-            .description("Entries that a member may not have on disk yet, as its leader knows")
+            .description("Entries that a member may not have on disk yet, as far as its leader knows")
             .tags(tags)
             .register(registry);
     this.answers =
@@ -132,7 +132,7 @@ final class GroupMeters implements NodeObserver {
   private void registerGauges() {
     gauge("leads", "1 if the member leads", s -> s.role() == RaftStatus.Role.LEADER ? 1 : 0);
     gauge("has.leader", "1 if the member knows a leader", s -> s.leader() == null ? 0 : 1);
-    gauge("well", "0 while the status gives a reason", s -> s.reason().isEmpty() ? 1 : 0);
+    gauge("well", "0 while the member's status reports a problem", s -> s.reason().isEmpty() ? 1 : 0);
     gauge("asleep", "1 while the member of an idle group sleeps", s -> asleep ? 1 : 0);
     gauge("term", "Its term", RaftStatus::term);
     gauge("index.committed", "The last entry known to be committed", RaftStatus::commitIndex);
@@ -145,8 +145,8 @@ final class GroupMeters implements NodeObserver {
   private Timer timer(String stage) {
     return Timer.builder(PREFIX + "command")
         .description(
-            "Time from when a command was appended, on the leader; waited: before that;"
-                + " answered: from the call, where it was proposed")
+            "Time from the leader's append of a command to each stage. 'waited' is the time before"
+                + " the append, and 'answered' is the caller's total time")
         .tags(tags.and("stage", stage))
         .serviceLevelObjectives(BUCKETS)
         .register(registry);
@@ -248,7 +248,7 @@ final class GroupMeters implements NodeObserver {
 
   private Timer snapshots(SnapshotWay way) {
     return Timer.builder(PREFIX + "snapshot")
-        .description("How long snapshots took: to be written, or from one member to another")
+        .description("Time taken to write a snapshot, or to transfer it between members")
         .tags(tags.and("way", lower(way)))
         .register(registry);
   }

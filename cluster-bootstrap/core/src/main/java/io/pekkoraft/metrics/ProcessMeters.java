@@ -98,7 +98,7 @@ public final class ProcessMeters {
           .register(registry);
     }
     Gauge.builder("pekko.raft.downing.stuck", () -> status.isStuckAtCut() ? 1 : 0)
-        .description("1 on the leader while ending a cut would cost a group its majority")
+        .description("1 on the leader while expelling cut-off nodes would lose a majority")
         .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     FunctionCounter.builder("pekko.raft.downing.pauses", status, DowningStatus::pauses)
@@ -112,7 +112,7 @@ public final class ProcessMeters {
     for (Expulsion.Cause cause : Expulsion.Cause.values()) {
       FunctionCounter.builder(
               "pekko.raft.downing.expulsions", status, all -> (double) all.expulsions(cause))
-          .description("Expulsions from the Cluster that this node has learned")
+          .description("Expulsions from the Cluster that this node has learned of")
           .tag("cause", cause.name().toLowerCase(Locale.ROOT))
           .tag(RaftMetrics.CLUSTER, cluster)
           .register(registry);
@@ -122,7 +122,7 @@ public final class ProcessMeters {
   /** Registers the remaining lifetime of a certificate, tagged with its purpose. */
   public static void certificate(MeterRegistry registry, String use, Supplier<Number> secondsLeft) {
     Gauge.builder("pekko.raft.certificate.expiry", secondsLeft)
-        .description("Time until the certificate that this process shows expires")
+        .description("Time until this process's certificate expires")
         .baseUnit("seconds")
         .tag("use", use)
         .register(registry);

@@ -91,8 +91,8 @@ public final class RaftSingleton implements Extension {
       throw new IllegalArgumentException(
           "singleton '"
               + singleton.name()
-              + "' has no stop message, which lets it finish its work before another node takes"
-              + " over: add one with withStopMessage, or set "
+              + "' has no stop message. A stop message lets it finish its work before another node"
+              + " takes over: add one with withStopMessage, or set "
               + SingletonConfiguration.ROOT
               + ".require-stop-message = off");
     }

@@ -55,7 +55,7 @@ public final class RaftSingletonSettings {
   public RaftSingletonSettings withBufferSize(int newSize) {
     if (newSize < 0) {
       throw new IllegalArgumentException(
-          "the buffer of a singleton's proxy cannot have " + newSize + " places");
+          "the buffer size of a singleton's proxy cannot be negative: " + newSize);
     }
     return new RaftSingletonSettings(role, newSize);
   }

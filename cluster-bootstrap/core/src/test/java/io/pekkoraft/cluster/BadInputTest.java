@@ -59,8 +59,8 @@ class BadInputTest {
           pekko-raft.coordination.start = soon                 | pekko-raft.coordination.start is 'soon'
           pekko-raft.node.id = ""                              | pekko-raft.node.id is not set; it must be one of pekko-raft.node.members = [a, b]
           pekko-raft.node.id = z                               | pekko-raft.node.id is 'z', which is not one of pekko-raft.node.members = [a, b]
-          pekko-raft.node { id = "", data-dir = "" }           | pekko-raft.node.id is not 'a', but pekko-raft.node.members lists that one
-          pekko-raft.node { id = z, unlisted = client }        | pekko-raft.node.id is not 'a', but pekko-raft.node.members lists that one
+          pekko-raft.node { id = "", data-dir = "" }           | pekko-raft.node.id is not 'a', but pekko-raft.node.members lists that id
+          pekko-raft.node { id = z, unlisted = client }        | pekko-raft.node.id is not 'a', but pekko-raft.node.members lists that id
           pekko-raft.node.unlisted = learner                   | pekko-raft.node.unlisted is 'learner': must be refuse or client
           pekko.actor.provider = local                         | pekko.actor.provider is 'local'
           pekko-raft.journal-plugin = nothing                  | pekko-raft.journal-plugin is 'nothing': the configuration has no such section

@@ -108,7 +108,7 @@ class FirstStartTest {
               .filter(e -> e.getFormattedMessage().startsWith(toA))
               .findFirst()
               .orElseThrow();
-      assertThat(said.getFormattedMessage()).contains("all members have one name");
+      assertThat(said.getFormattedMessage()).contains("all members must have the same name");
       String again =
           "Dropping Handshake Request from [pekko://store@127.0.0.1:%d#1] addressed to unknown local address [pekko://store@127.0.0.1:%d]. Local address is [pekko://shop@127.0.0.1:%d]. Check"
               .formatted(systems.port("b"), systems.port("a"), systems.port("a"));

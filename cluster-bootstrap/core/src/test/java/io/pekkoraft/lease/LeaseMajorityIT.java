@@ -29,7 +29,7 @@ class LeaseMajorityIT {
       systems.link(0, 2, false);
       StockSystems.until("the side without a quorum ends", () -> systems.isTerminated(0));
       StockSystems.until("the other side goes on", () -> systems.membersUp(1) == 2);
-      StockSystems.until("all of it", () -> systems.membersUp(2) == 2);
+      StockSystems.until("its second node agrees", () -> systems.membersUp(2) == 2);
       assertThat(systems.isTerminated(1) || systems.isTerminated(2)).isFalse();
     }
   }

@@ -65,7 +65,7 @@ public final class StockSystems implements AutoCloseable {
       }
       pekko.actor.typed.extensions = ["io.pekkoraft.cluster.PekkoRaft$Id"]
       pekko-raft.coordination.start = at-once
-      # What is cut here is Artery.
+      # The tests can cut only Artery, so all traffic must use it.
       pekko-raft.lane.enabled = off
       pekko-raft.lease { heartbeat-timeout = 3s, lease-operation-timeout = 3s }
       """;

@@ -333,7 +333,7 @@ public final class BackupDriver {
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();
     if (survey.hasReplaced(last)) {
-      notes.add("%s is left out: %s has it, but no process".formatted(group, last.directory()));
+      notes.add("%s is left out: %s has it, but no process does".formatted(group, last.directory()));
       return CompletableFuture.completedFuture(Done.done());
     }
     String advice = ". If it is no longer needed, call PekkoRaft.delete for it on any node";
@@ -346,7 +346,7 @@ public final class BackupDriver {
                 return CompletableFuture.completedFuture(Done.done());
               }
               if (!survey.answers(source)) {
-                return Steps.failed("no process answers that has " + group + advice);
+                return Steps.failed("no reachable process has " + group + advice);
               }
               return carryOver(group)
                   .thenApply(

@@ -333,7 +333,7 @@ public final class BackupSchedule {
       }
       if (!other.equals(own) && !other.isReplacedBy(own)) {
         throw new IOException(
-            "it has backups of another group of this name, such as %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
+            "it has backups of another group of this name, such as %s; this group is %s. If this group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
                 .formatted(backup, own));
       }
       if (!other.equals(own) && warning == null) {

@@ -115,7 +115,7 @@ public record BackupSet(
           DurableText.checked(new String(Files.readAllBytes(manifest), UTF_8)).lines().toList();
       if (!lines.get(0).equals(HEAD + FORMAT)) {
         throw new IOException(
-            "%s is a '%s', and this version reads format %s: use a newer one"
+            "%s is a '%s', and this version reads format %s: use a newer version"
                 .formatted(manifest, lines.get(0), FORMAT));
       }
       Map<String, Entry> groups = new TreeMap<>();

@@ -143,7 +143,7 @@ public final class BackupSets {
       if ((partitions.isEmpty() || partitions.contains(other.group()))
           && isForeign(other, present)) {
         throw new IOException(
-            "it has backups of another group of this name, such as %s in %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
+            "it has backups of another group of this name, such as %s in %s; this group is %s. If this group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
                 .formatted(other, each.getValue(), present.get(other.group())));
       }
     }

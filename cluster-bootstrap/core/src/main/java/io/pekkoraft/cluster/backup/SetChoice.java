@@ -39,7 +39,7 @@ public final class SetChoice {
         return Optional.of(verify(BackupSet.read(directory), groups, List.of()));
       } catch (IOException damaged) {
         throw OperatorException.refused(
-            Steps.text(damaged) + ". Name another set, or the files that you want of this one");
+            Steps.text(damaged) + ". Name another set, or individual files from this set");
       }
     }
     if (BackupSets.number(directory.toAbsolutePath().normalize()) >= 0) {
@@ -84,7 +84,7 @@ public final class SetChoice {
     for (String group : groups) {
       if (!set.groups().containsKey(group)) {
         throw OperatorException.refused(
-            "%s has no backup of '%s', but of %s"
+            "%s has no backup of '%s', only of %s"
                 .formatted(set.directory(), group, set.groups().keySet()));
       }
     }

@@ -124,7 +124,7 @@ public final class ConfigurationReader {
             + MEMBERS
             + " = "
             + members.stream().map(ListedMember::id).toList()
-            + ": give this process the id that it has there, or add it to the list on all nodes. If"
+            + ": give this process its id from that list, or add it to the list on all nodes. If"
             + " it should only be a client, set "
             + UNLISTED
             + " = client, or do not set "

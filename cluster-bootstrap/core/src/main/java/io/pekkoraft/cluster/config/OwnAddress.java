@@ -139,9 +139,9 @@ public record OwnAddress(String text) {
         throw OperatorException.configuration(
             "pekko-raft.node.id is not '"
                 + member.id()
-                + "', but pekko-raft.node.members lists that one at "
+                + "', but pekko-raft.node.members lists that id at "
                 + member.hostAndPort()
-                + ", where this actor system is: set the id.");
+                + ", which is the address of this actor system: set the id.");
       }
     }
     if (!configuration.members().isEmpty()) {

@@ -345,7 +345,8 @@ public final class DataDirectory implements AutoCloseable {
               + MOST_DELETED_NAMES
               + " names of deleted groups, and has no room for '"
               + name
-              + "'. Use names again, or replace this node by one with an empty data directory");
+              + "'. Reuse earlier group names, or replace this node by one with an empty data"
+              + " directory");
     }
     Set<Long> members = new LinkedHashSet<>(before == null ? List.of() : before.logsLeft());
     members.add(identity(name).incarnation());
@@ -365,7 +366,7 @@ public final class DataDirectory implements AutoCloseable {
       throw refuse(
           path,
           ("has no group '%s', and does not delete that name: it differs only in case from '%s',"
-                  + " which some disks take for the same. Check the spelling")
+                  + " and some disks ignore case. Check the spelling")
               .formatted(name, other));
     }
   }
@@ -378,7 +379,7 @@ public final class DataDirectory implements AutoCloseable {
         throw refuse(
             path,
             ("cannot hold the group '%s': the name differs only in case from '%s', and this disk"
-                    + " takes both for the same. Check the spelling, or choose another name")
+                    + " ignores case. Check the spelling, or choose another name")
                 .formatted(name, other));
       }
     }

@@ -68,7 +68,7 @@ public final class DiskSpace {
   }
 
   private String describe(Reading low) {
-    return "the disk of %s is low on space: %d MiB are free, and %d MiB should be. Enlarge it, or free some space"
+    return "the disk of %s is low on space: %d MiB are free, and %d MiB should be free. Enlarge it, or free some space"
         .formatted(files.describe(), low.freeBytes() >> 20, low.neededBytes() >> 20);
   }
 

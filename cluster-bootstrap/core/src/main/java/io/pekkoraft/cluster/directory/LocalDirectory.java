@@ -66,7 +66,7 @@ public final class LocalDirectory {
     for (String name : NO_LINKS) {
       if (Files.isSymbolicLink(directory.resolve(name))) {
         throw DataDirectory.refuse(
-            directory, "has a symbolic link in it, '" + name + "'; put the real one there");
+            directory, "has a symbolic link in it, '" + name + "'; replace the link with the real file or directory");
       }
     }
     if (PosixSupport.isPresent(directory)) {
@@ -127,8 +127,8 @@ public final class LocalDirectory {
           directory,
           "belongs to the user '"
               + Files.getOwner(directory)
-              + "', and this process may not write to it. Run the node as that user, or give the"
-              + " node's user the directory, as root: chown -R USER '"
+              + "', and this process may not write to it. Run the node as that user, or make the"
+              + " node's user the owner by running this as root: chown -R USER '"
               + directory
               + "'");
     }
@@ -178,7 +178,7 @@ public final class LocalDirectory {
       if (name.toString().equals("..") && Files.isSymbolicLink(before)) {
         throw DataDirectory.refuse(
             configured,
-            "leads through '..' behind a symbolic link, '"
+            "is ambiguous, because it has '..' behind a symbolic link, '"
                 + before
                 + "'; name the directory without '..'");
       }
@@ -211,7 +211,7 @@ public final class LocalDirectory {
             directory,
             "has no IDENTITY file but is not empty ('"
                 + foreign.getFileName()
-                + "' is there). If it is a node's, its"
+                + "' is there). If it is a node's data directory, its"
                 + " IDENTITY was lost: restore it. Otherwise choose an empty directory");
       }
     }

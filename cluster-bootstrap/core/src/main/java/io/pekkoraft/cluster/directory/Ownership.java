@@ -140,7 +140,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
                 + " "
                 + has(lost)
                 + ". Put the file back, or remove this member and let it join with an empty data"
-                + " directory. If no majority is left without it: bin/raft recover.");
+                + " directory. If no majority is left without this member, run bin/raft recover.");
       }
       LOG.warn(
           "the data directory {} {}: this node comes back to its groups as a new member",

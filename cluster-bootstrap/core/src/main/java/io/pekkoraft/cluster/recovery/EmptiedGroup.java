@@ -54,7 +54,7 @@ public final class EmptiedGroup {
         && left.isEmpty()
         && !PartitionNames.missingSiblings(parts.keySet()).contains(name)) {
       throw OperatorException.refused(
-          "these directories know of no group '%s', but of %s".formatted(name, parts.keySet()));
+          "these directories know of no group '%s', only of %s".formatted(name, parts.keySet()));
     }
   }
 

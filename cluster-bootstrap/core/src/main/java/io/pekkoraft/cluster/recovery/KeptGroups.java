@@ -55,7 +55,7 @@ public final class KeptGroups {
       IncarnationsFile.read(node.files());
     } catch (WalException | NoSuchFileException | IllegalArgumentException damaged) {
       throw OperatorException.refused(
-          "%s is damaged, so its other groups cannot be kept (%s). Use the directory of another node, or start this one first, so that they repair themselves"
+          "%s is damaged, so its other groups cannot be kept (%s). Use the directory of another node, or start this node first, so that its groups repair themselves"
               .formatted(node.path(), damaged.getMessage()));
     }
   }

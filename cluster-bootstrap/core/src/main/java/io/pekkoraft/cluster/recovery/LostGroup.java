@@ -133,7 +133,7 @@ public final class LostGroup {
 
   static OperatorException ofAnotherGroup(Part part, GroupIdentity others) {
     return OperatorException.refused(
-        "%s has %s, and others have %s, which is another group: name only directories of one"
+        "%s has %s, and others have %s, which is another group: name only directories of one group"
             .formatted(part.id(), part.group(), others));
   }
 
@@ -223,7 +223,8 @@ public final class LostGroup {
     lines.add(
         othersMayHaveGoneOn()
             ? "  may be lost: " + doubtful()
-            : "  nothing else that was confirmed is lost: the others are no majority either");
+            : "  nothing else that was confirmed is lost: the missing members are not a majority"
+                + " either");
     return lines;
   }
 

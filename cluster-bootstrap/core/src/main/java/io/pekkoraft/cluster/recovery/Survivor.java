@@ -114,8 +114,8 @@ public final class Survivor implements AutoCloseable {
     /** Returns this part as seen by a recovery that uses another node's store. The result has a defect if this part needs its own store. */
     Part withoutStore() {
       String why =
-          "its state is in a store of its own, and another one is used. A store outside the data"
-              + " directory counts only if it is named first";
+          "its state is in a store of its own, and another node's store is used. A store outside"
+              + " the data directory counts only if it is named first";
       return needsStore() && defect == null
           ? new Part(
               owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)

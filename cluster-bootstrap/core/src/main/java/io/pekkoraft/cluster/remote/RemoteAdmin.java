@@ -280,7 +280,7 @@ public final class RemoteAdmin implements Extension {
           .answer()
           .completeExceptionally(
               new UnsupportedOperationException(
-                  "%s has another version of pekko-raft: it speaks version %d of these questions, and this process version %d"
+                  "%s has another version of pekko-raft: it speaks version %d of the administration protocol, and this process speaks version %d"
                       .formatted(sent.process(), sent.version(), AdminCodec.VERSION)));
       return;
     }

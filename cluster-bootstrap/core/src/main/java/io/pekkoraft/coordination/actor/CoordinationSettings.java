@@ -47,7 +47,8 @@ public record CoordinationSettings(
           REBALANCE,
           "must be at least pekko-raft.election-timeout, which is "
               + protocol.electionTimeout().toMillis()
-              + " ms: a process that is silent for a moment would lose its singletons. It is "
+              + " ms: otherwise a process that is silent for a moment would lose its singletons."
+              + " It is "
               + rebalance.toMillis()
               + " ms");
     }

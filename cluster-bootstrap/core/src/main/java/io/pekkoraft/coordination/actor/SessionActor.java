@@ -201,7 +201,7 @@ final class SessionActor extends AbstractBehavior<Object> {
     try {
       return Transport.of(getContext().getSystem()).recipient(address, settings.coordinatorName());
     } catch (IllegalArgumentException noAddress) {
-      LOG.debug("'{}' is no address: {}", address, noAddress.toString());
+      LOG.debug("'{}' is not an address: {}", address, noAddress.toString());
       return null;
     }
   }

@@ -222,6 +222,6 @@ final class AgentActor extends AbstractBehavior<Object> {
     return "no leader of the group '"
         + settings.group()
         + "' has answered it in time"
-        + (gate.isFull() ? ", and too many messages wait for its heap" : "");
+        + (gate.isFull() ? ", and the waiting messages could fill its heap" : "");
   }
 }

@@ -197,7 +197,7 @@ class CoordinationTest {
     processes.kill(processes.get("b"));
     await("the client hosts it", atClient::holds);
     await(
-        "it was told of itself",
+        "the watcher sees the client's own instance",
         () ->
             seen.get(seen.size() - 1)
                 .map(now -> now.actorPath().startsWith(client.session().id().name()))
@@ -263,7 +263,7 @@ class CoordinationTest {
     Acquired granted = acquire(first.session(), "one", SHORT, lost);
     processes.kill(first);
     await(
-        "the older session is silent and the lease is had again",
+        "the older session is silent and the lease is granted again",
         () ->
             acquire(processes.get("a").session(), "one", SHORT, lost) instanceof Acquired.Granted);
     Acquired again = acquire(processes.get("a").session(), "one", SHORT, lost);
@@ -284,7 +284,7 @@ class CoordinationTest {
     await("the lease is over", () -> !a.holds("lease/l", token));
     await("it was told so", () -> lost.size() == 1);
     await("x is paused", () -> host.told.stream().anyMatch(told -> told.startsWith("lapsed")));
-    await("it is said why", () -> a.reason().contains("no leader"));
+    await("the session reports the reason", () -> a.reason().contains("no leader"));
     Duration shortly = Duration.ofMillis(300);
     assertThat(join(a.acquire("lease/m", "one", LONG, shortly, lost::add)))
         .isInstanceOf(Acquired.Unknown.class);
