@@ -12,7 +12,10 @@ import java.util.List;
 @StableApi
 public interface CapturedFiles extends AutoCloseable {
 
-  /** Returns the files, which must exist until {@link #close}. List first the files that the store is likely to keep longest. */
+  /**
+   * Returns the files, which must exist until {@link #close}. List first the files that the store
+   * is likely to keep longest.
+   */
   List<StateFile> files() throws IOException;
 
   /** Releases the files. The store may delete them from now on, but must never change them. */

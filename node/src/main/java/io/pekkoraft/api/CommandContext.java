@@ -20,7 +20,9 @@ public interface CommandContext {
   long term();
 
   /**
-   * Returns the <em>log time</em>, a clock that the leaders advance by adding timestamps to log entries. It starts when the group first needs a timestamp, never goes back, and stands still while there is no leader. It is not the time of day.
+   * Returns the <em>log time</em>, a clock that the leaders advance by adding timestamps to log
+   * entries. It starts when the group first needs a timestamp, never goes back, and stands still
+   * while there is no leader. It is not the time of day.
    *
    * <p>A command has a timestamp of its own only if {@link StateMachine#usesTime} returns true.
    * Otherwise it sees the time of the latest entry that has one.

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A store belongs to one member of one group. If the store is lost or replaced by an older copy,
  * the member gets the state from the other members.
  *
- * <p>After a group was recovered, restored or formed a second time, the member reuses its old store only if the new log contains the last entry that was applied to that store. Otherwise the member stops applying and leaves the store untouched, since the store may hold the only copy of later writes. Move the store aside, and start the member with an empty one.
+ * <p>After a group was recovered, restored or formed a second time, the member reuses its old store
+ * only if the new log contains the last entry that was applied to that store. Otherwise the member
+ * stops applying and leaves the store untouched, since the store may hold the only copy of later
+ * writes. Move the store aside, and start the member with an empty one.
  */
 @StableApi
 public interface DurableState {
@@ -37,7 +40,9 @@ public interface DurableState {
    * method if a commit holds up commands for too long. The member still calls {@code commit} after
    * a restore, and before it writes a snapshot for another member or a backup.
    *
-   * <p>The member calls {@link PreparedCommit#complete} before its next commit, rollback or restore. A member that stops may never make that call, so {@link #rollback} and closing the store must release the resources of a prepared commit.
+   * <p>The member calls {@link PreparedCommit#complete} before its next commit, rollback or
+   * restore. A member that stops may never make that call, so {@link #rollback} and closing the
+   * store must release the resources of a prepared commit.
    *
    * @return the rest of the work, or null if the commit is durable already
    */
@@ -60,7 +65,9 @@ public interface DurableState {
    * Returns a quick estimate of the store's size in bytes. The member asks before each commit and
    * after each rollback.
    *
-   * <p>If the size exceeds 32 MiB, the members retain log entries for an absent member, which then need not fetch the whole state. They also stagger their commits. With the default of 0 they do neither.
+   * <p>If the size exceeds 32 MiB, the members retain log entries for an absent member, which then
+   * need not fetch the whole state. They also stagger their commits. With the default of 0 they do
+   * neither.
    */
   default long sizeBytes() {
     return 0;

@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link DurableState} whose store consists of immutable files, like a RocksDB or Lucene store. Its snapshots are hard links to those files. Another member fetches only the files that it lacks, and scheduled backups store each file once.
+ * A {@link DurableState} whose store consists of immutable files, like a RocksDB or Lucene store.
+ * Its snapshots are hard links to those files. Another member fetches only the files that it lacks,
+ * and scheduled backups store each file once.
  *
  * <p>Keep the store on the file system of the member's data directory. Otherwise the files are
  * copied.
@@ -40,7 +42,9 @@ public interface FileBackedState extends DurableState {
   void restoreFiles(List<StateFile> files) throws IOException;
 
   /**
-   * Returns the immutable files of the present store. When the member receives a snapshot, it reuses those with matching content instead of fetching them, and ignores files that no longer exist. <b>Another thread calls this method</b>, possibly during any other call.
+   * Returns the immutable files of the present store. When the member receives a snapshot, it
+   * reuses those with matching content instead of fetching them, and ignores files that no longer
+   * exist. <b>Another thread calls this method</b>, possibly during any other call.
    */
   default List<Path> reusableFiles() throws IOException {
     return List.of();

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * earlier. An instance also ends while the state is rebuilt without a {@linkplain RaftGroup#skip
  * skipped} command; a new one begins when the state has caught up.
  *
- * <p>In a process with more than 32 groups, idle groups sleep by default: they suspend their heartbeats, so the lease expires. The first call of {@link #holds} or {@link #quorumSentNanos} on a member then wakes the group, and blocks for one round trip, or at most for {@link #leaseNanos}. From then on the group stays awake whenever that member leads. In a simulation or on the thread that runs the members, that call cannot block, so it may report an expired lease.
+ * <p>In a process with more than 32 groups, idle groups sleep by default: they suspend their
+ * heartbeats, so the lease expires. The first call of {@link #holds} or {@link #quorumSentNanos} on
+ * a member then wakes the group, and blocks for one round trip, or at most for {@link #leaseNanos}.
+ * From then on the group stays awake whenever that member leads. In a simulation or on the thread
+ * that runs the members, that call cannot block, so it may report an expired lease.
  *
  * <p>All times are readings of this process's monotonic clock, which is {@link System#nanoTime} in
  * production.
@@ -55,7 +59,8 @@ public final class Leadership {
    * Creates a leadership. An application gets its instances from {@link RaftGroup#leadership}.
    *
    * @param electedNanos the time at which this member was elected
-   * @param byTransfer whether it was elected by a leadership transfer. A transfer does not wait until the leases granted under the previous leader have expired
+   * @param byTransfer whether it was elected by a leadership transfer. A transfer does not wait
+   *     until the leases granted under the previous leader have expired
    * @param earlierLeasesNanos how long leases that depend on earlier leaders may last after a
    *     transfer
    * @param leaseNanos how long a majority's acknowledgement proves the leadership, counted from the
@@ -131,7 +136,10 @@ public final class Leadership {
   }
 
   /**
-   * Returns the send time of the latest message that a majority acknowledged. The votes of the election do not count. With each acknowledgement, a voter promises to refuse other candidates for some time. If that time is shorter than this leader's election timeout, the acknowledgement is backdated by the difference. This call may block, so read the clock after it.
+   * Returns the send time of the latest message that a majority acknowledged. The votes of the
+   * election do not count. With each acknowledgement, a voter promises to refuse other candidates
+   * for some time. If that time is shorter than this leader's election timeout, the acknowledgement
+   * is backdated by the difference. This call may block, so read the clock after it.
    */
   public long quorumSentNanos() {
     long unused = beforeLeaseCheck.getAsLong();

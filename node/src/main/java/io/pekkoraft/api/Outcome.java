@@ -101,7 +101,9 @@ public sealed interface Outcome {
   /**
    * The command did not take effect, because the member cannot work. Either its storage has failed,
    * or it is the leader and its state machine threw an exception at an earlier command. In the
-   * second case it applies nothing until the code is fixed or that command is skipped. A leader also returns this outcome when failing snapshots have let its log fill up; it then accepts only a few commands a second.
+   * second case it applies nothing until the code is fixed or that command is skipped. A leader
+   * also returns this outcome when failing snapshots have let its log fill up; it then accepts only
+   * a few commands a second.
    */
   record MemberFailed(String reason) implements Outcome {}
 

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Until the group has formed and elected a leader, proposals end with {@link Outcome.NoLeader}.
- * {@link #whenReady()} waits for that leader. A {@link io.pekkoraft.replicated.Replicated} state waits for the leader automatically; use {@link io.pekkoraft.replicated.ReplicatedRef#member} to get its {@code RaftGroup}.
+ * {@link #whenReady()} waits for that leader. A {@link io.pekkoraft.replicated.Replicated} state
+ * waits for the leader automatically; use {@link io.pekkoraft.replicated.ReplicatedRef#member} to
+ * get its {@code RaftGroup}.
  */
 @StableApi
 @DoNotInherit
@@ -78,7 +80,8 @@ public interface RaftGroup extends RaftClient {
    *
    * @param expected the present members, from {@link RaftStatus#configuration} of any member. If
    *     the members have changed since, the call does nothing
-   * @param wanted the voters and learners that the group should have. A learner is never promoted if {@link io.pekkoraft.log.Member#onlyLearns} is true
+   * @param wanted the voters and learners that the group should have. A learner is never promoted
+   *     if {@link io.pekkoraft.log.Member#onlyLearns} is true
    * @param timeout how long new members have to catch up
    * @return a stage that completes within {@code timeout}, and never completes exceptionally
    */
@@ -96,7 +99,8 @@ public interface RaftGroup extends RaftClient {
    *
    * <p>The decision is replicated as a log entry. From that entry on, the state of every member is
    * as if the command had never been applied, even on members that had applied it. A result that a
-   * client has already received for the command is therefore no longer valid. The results of later commands may be invalid too, because those commands are applied again to a different state.
+   * client has already received for the command is therefore no longer valid. The results of later
+   * commands may be invalid too, because those commands are applied again to a different state.
    *
    * @param index the log index of the command. {@link RaftStatus#stopped} of a member that cannot
    *     apply the command gives both the index and the chain hash

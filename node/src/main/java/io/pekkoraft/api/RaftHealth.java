@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param alive false if only a restart of the process can help
  * @param ready true if the member has a leader and has applied all commands that were confirmed up
  *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
- *     that the member has caught up and votes again, so that the next member may be stopped. The limit of two seconds applies to {@link RaftStatus#age}
- * @param reason why the member is not ready. For a ready member it is empty, unless snapshots are failing and the log is therefore filling up
+ *     that the member has caught up and votes again, so that the next member may be stopped. The
+ *     limit of two seconds applies to {@link RaftStatus#age}
+ * @param reason why the member is not ready. For a ready member it is empty, unless snapshots are
+ *     failing and the log is therefore filling up
  */
 @StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {

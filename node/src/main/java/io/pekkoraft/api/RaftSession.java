@@ -75,7 +75,9 @@ public interface RaftSession extends AutoCloseable {
   /**
    * Like {@link #close}, but lets the caller wait until the session has ended.
    *
-   * @return a stage that completes with true when the group has ended the session. It completes with false if no confirmation arrives within one time to live after the last command; the session then expires by itself
+   * @return a stage that completes with true when the group has ended the session. It completes
+   *     with false if no confirmation arrives within one time to live after the last command; the
+   *     session then expires by itself
    */
   default CompletionStage<Boolean> closeAsync() {
     close();

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  *     {@code reason} says what to do
  * @param age an upper bound on the staleness of its state: the member has applied all commands that
  *     were confirmed at least this long ago. It is null if unknown, for example before the member
- *     has caught up after a start. The leader of an idle group may tell the members to sleep, which suspends heartbeats. The time asleep does not count towards the age, and a delay of the leader's sleep message adds at most one second
+ *     has caught up after a start. The leader of an idle group may tell the members to sleep, which
+ *     suspends heartbeats. The time asleep does not count towards the age, and a delay of the
+ *     leader's sleep message adds at most one second
  * @param version the version of the state machine that is active at {@code appliedIndex}
  */
 @StableApi

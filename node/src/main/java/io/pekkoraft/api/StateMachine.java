@@ -104,7 +104,9 @@ public interface StateMachine {
 
   /**
    * Returns a hash of the state, or 0 for no hash, which is the default. Equal states must have
-   * equal hashes. To detect a member whose state has diverged, the members compare the results of all commands. They also compare this hash at every 1,024th entry. Commands wait while the hash is computed, so keep it quick.
+   * equal hashes. To detect a member whose state has diverged, the members compare the results of
+   * all commands. They also compare this hash at every 1,024th entry. Commands wait while the hash
+   * is computed, so keep it quick.
    *
    * <p>To add a hash to an existing group, return 0 until {@link #useVersion} activates a new
    * version, because members with the older code have no hash.

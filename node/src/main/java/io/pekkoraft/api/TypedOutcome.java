@@ -67,7 +67,10 @@ public sealed interface TypedOutcome<A> {
   /**
    * There is no answer.
    *
-   * @param why what happened instead. A serialization failure gives {@code Rejected} if it concerns a query, the answer to a query, or a command that was not yet sent. It gives {@code Indeterminate} if a member could not deserialize a command, or if it concerns the answer to a command that took effect
+   * @param why what happened instead. A serialization failure gives {@code Rejected} if it concerns
+   *     a query, the answer to a query, or a command that was not yet sent. It gives {@code
+   *     Indeterminate} if a member could not deserialize a command, or if it concerns the answer to
+   *     a command that took effect
    */
   record Unanswered<A>(Outcome why) implements TypedOutcome<A> {
     @Override

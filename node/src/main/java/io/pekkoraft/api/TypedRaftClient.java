@@ -18,7 +18,9 @@ import java.util.function.Function;
  * names.propose("Ada", Duration.ofSeconds(5)).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>As a check, each command is decoded once before it is sent, and is {@code Rejected} if that fails. Every member with the same codec can therefore read the command. To skip the check, an encode-only codec must throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
+ * <p>As a check, each command is decoded once before it is sent, and is {@code Rejected} if that
+ * fails. Every member with the same codec can therefore read the command. To skip the check, an
+ * encode-only codec must throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
  *
  * <p>A member's client does not wait for a leader, so first wait for {@link
  * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},

@@ -75,7 +75,10 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   }
 
   /**
-   * Rethrows an error that is specific to this process. Other members may be able to decode the command, so ignoring the command would make this member diverge. Jackson wraps such errors in checked exceptions, so the causes of those are searched. An unchecked exception always counts as an unreadable command, because old logs must replay as before.
+   * Rethrows an error that is specific to this process. Other members may be able to decode the
+   * command, so ignoring the command would make this member diverge. Jackson wraps such errors in
+   * checked exceptions, so the causes of those are searched. An unchecked exception always counts
+   * as an unreadable command, because old logs must replay as before.
    */
   private static void rethrowIfProcessSpecific(Throwable thrown) {
     if (thrown instanceof RuntimeException) {

@@ -77,7 +77,9 @@ public final class Completions implements Extension {
   }
 
   /**
-   * Returns the executor for a blocking callback on a stage from {@link #handOver}. The executor switches threads only if {@code pekko-raft.direct-completion} is on. Otherwise the stage already completes on a thread that may block.
+   * Returns the executor for a blocking callback on a stage from {@link #handOver}. The executor
+   * switches threads only if {@code pekko-raft.direct-completion} is on. Otherwise the stage
+   * already completes on a thread that may block.
    */
   public Executor forBlocking() {
     return isDirect ? executor : Runnable::run;

@@ -34,7 +34,8 @@ public final class Guarded implements InvocationHandler {
    * Wraps the factory's result in a proxy. The traces that a tracer returns are wrapped too.
    *
    * @param type a public interface
-   * @return the proxy, or the unwrapped {@code fallback} if the factory fails or returns the fallback
+   * @return the proxy, or the unwrapped {@code fallback} if the factory fails or returns the
+   *     fallback
    */
   public static <T> T of(Class<T> type, Supplier<T> factory, T fallback) {
     T target =

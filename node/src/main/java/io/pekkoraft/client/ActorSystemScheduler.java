@@ -16,7 +16,10 @@ final class ActorSystemScheduler implements ClientScheduler {
   private final TimeAndChance time;
   private final Completions completions;
 
-  /** Runs timers on the growing callback pool, because a session may expire if its keep-alive is late. */
+  /**
+   * Runs timers on the growing callback pool, because a session may expire if its keep-alive is
+   * late.
+   */
   private final ExecutionContext timers;
 
   ActorSystemScheduler(ActorSystem<?> system) {

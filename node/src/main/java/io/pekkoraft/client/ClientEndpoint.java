@@ -190,7 +190,10 @@ final class ClientEndpoint {
     }
   }
 
-  /** Returns the addresses of the members and of the leader, which may be missing from the member list. */
+  /**
+   * Returns the addresses of the members and of the leader, which may be missing from the member
+   * list.
+   */
   private static List<String> addresses(View view) {
     return Stream.concat(view.members().stream(), Stream.of(view.leader()))
         .filter(address -> !address.isEmpty())

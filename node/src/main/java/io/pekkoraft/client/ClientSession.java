@@ -249,7 +249,10 @@ public final class ClientSession implements RaftSession {
     return new SessionRequest.Command(id, number, window.firstUnanswered(), command);
   }
 
-  /** Sends a command without holding the lock, because the member's thread needs the lock for every answer. */
+  /**
+   * Sends a command without holding the lock, because the member's thread needs the lock for every
+   * answer.
+   */
   private CompletionStage<Outcome> send(
       long number, SessionRequest request, EpochBinding commandEpoch, Duration left) {
     return channel
@@ -265,7 +268,10 @@ public final class ClientSession implements RaftSession {
             });
   }
 
-  /** Records whether the outcome says that the session has ended. Once it has ended, an epoch mismatch is replaced by the reason for the end. */
+  /**
+   * Records whether the outcome says that the session has ended. Once it has ended, an epoch
+   * mismatch is replaced by the reason for the end.
+   */
   private Outcome checkSessionEnd(Outcome outcome) {
     if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
       endReason = outcome;

@@ -7,7 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
  * Restricts a set of requests to one epoch. If no epoch is given, the binding takes the one in
  * which the first request is served. Thread-safe.
  *
- * <p>The epoch is checked on the request, not on the reply, so that a request for another epoch never reaches the log.
+ * <p>The epoch is checked on the request, not on the reply, so that a request for another epoch
+ * never reaches the log.
  */
 @InternalApi
 public final class EpochBinding {

@@ -134,9 +134,13 @@ public final class GroupRoute implements EpochRoute {
   }
 
   /**
-   * Reports the local member's epoch to {@link #epochs}. The report counts even if the member has no leader.
+   * Reports the local member's epoch to {@link #epochs}. The report counts even if the member has
+   * no leader.
    *
-   * <p>If this node is the only configured member, a change of its epoch means that it has abandoned a group that it formed by mistake. The new epoch then overrides the known one. On any other node, a change means that the member lost its data and joined whichever group it found. That epoch is treated as an ordinary report.
+   * <p>If this node is the only configured member, a change of its epoch means that it has
+   * abandoned a group that it formed by mistake. The new epoch then overrides the known one. On any
+   * other node, a change means that the member lost its data and joined whichever group it found.
+   * That epoch is treated as an ordinary report.
    */
   private synchronized void reportMemberEpoch() {
     long named = member == null ? 0 : member.epoch();
@@ -247,7 +251,8 @@ public final class GroupRoute implements EpochRoute {
   }
 
   /**
-   * @param asked the local member that got the request, or null if the remote client got it. The remote client checks the epoch itself
+   * @param asked the local member that got the request, or null if the remote client got it. The
+   *     remote client checks the epoch itself
    */
   private <R> void settle(
       Request<R> request,
@@ -341,7 +346,10 @@ public final class GroupRoute implements EpochRoute {
     return done(Done.done());
   }
 
-  /** Probes the other members. If they fail too, the route keeps using the local member, which may still answer reads that need no leader. */
+  /**
+   * Probes the other members. If they fail too, the route keeps using the local member, which may
+   * still answer reads that need no leader.
+   */
   private CompletionStage<Done> tryOthers(RaftGroup own, boolean isOnMember) {
     ReadConsistency ofLeader = ReadConsistency.linearizable();
     return isAnswered(

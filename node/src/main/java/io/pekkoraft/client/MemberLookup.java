@@ -26,7 +26,9 @@ public final class MemberLookup {
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
   /**
-   * The processes whose latest answer listed no members. A leader that answers this way runs 0.2.0, whose messages carry no epoch. Such messages cannot be recognized by their content: 0.2.0 sends a counter in the same field, and it grows into the epoch's bits on the fourth day of a term.
+   * The processes whose latest answer listed no members. A leader that answers this way runs 0.2.0,
+   * whose messages carry no epoch. Such messages cannot be recognized by their content: 0.2.0 sends
+   * a counter in the same field, and it grows into the epoch's bits on the fourth day of a term.
    */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 

@@ -97,7 +97,8 @@ public final class PatientClient {
   }
 
   /**
-   * Repeats a linearizable read until its answer passes the test. If the timeout expires first, the result is the last answer.
+   * Repeats a linearizable read until its answer passes the test. If the timeout expires first, the
+   * result is the last answer.
    */
   public CompletionStage<ReadOutcome> readUntil(
       byte[] query, Predicate<byte[]> isWanted, Duration timeout) {
@@ -157,7 +158,10 @@ public final class PatientClient {
         .whenComplete((result, failure) -> outstanding.decrementAndGet());
   }
 
-  /** Retries a request if its first attempt found no leader. The first attempt bypasses {@link Retries} to save overhead, because it usually succeeds. */
+  /**
+   * Retries a request if its first attempt found no leader. The first attempt bypasses {@link
+   * Retries} to save overhead, because it usually succeeds.
+   */
   private <R> CompletionStage<R> awaitLeader(
       ResultType<R> type, R first, long endNanos, Function<Duration, CompletionStage<R>> attempt) {
     Outcome refusal = type.failureOf(first);

@@ -17,7 +17,9 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the remote clients of a process when to poll their members. The clients share one timer, whose ticks are called rounds, and one subscription to connection events. Both exist only while there are clients. Thread-safe.
+ * Tells the remote clients of a process when to poll their members. The clients share one timer,
+ * whose ticks are called rounds, and one subscription to connection events. Both exist only while
+ * there are clients. Thread-safe.
  *
  * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle)
  * client is notified once every {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, that
@@ -28,10 +30,16 @@ final class PollTimer {
   /** The number of rounds between polls of a member that has no pending requests. */
   static final int IDLE_ROUNDS = 20;
 
-  /** The longest interval between polls of a resting client: sixty election timeouts, which is also how long a group sleeps. */
+  /**
+   * The longest interval between polls of a resting client: sixty election timeouts, which is also
+   * how long a group sleeps.
+   */
   private static final int SLEEP_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
 
-  /** The usual limit on resting clients that poll in one round. It spreads the polls after the loss of a process, when the members may be busy with elections. */
+  /**
+   * The usual limit on resting clients that poll in one round. It spreads the polls after the loss
+   * of a process, when the members may be busy with elections.
+   */
   private static final int TURNS_IN_A_ROUND = 50;
 
   /**

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
  * its own sessions. A session holds a limited number of unanswered commands, so the client has a
- * {@link SessionPool}. Idle sessions are closed only if {@code pekko-raft.sleep.clients} is on, because the end of a session is visible to the state machine.
+ * {@link SessionPool}. Idle sessions are closed only if {@code pekko-raft.sleep.clients} is on,
+ * because the end of a session is visible to the state machine.
  */
 public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
@@ -57,7 +58,8 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   private volatile @Nullable String whyNoLeader = "no member has answered yet";
 
   /**
-   * @param candidates supplies the Artery addresses of processes that may have members. It is called repeatedly while no leader is known
+   * @param candidates supplies the Artery addresses of processes that may have members. It is
+   *     called repeatedly while no leader is known
    * @param timeToLive the time to live of the client's sessions
    * @throws IllegalArgumentException if no group can have that name
    */
@@ -132,7 +134,9 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   /**
    * Limits the unanswered requests of this client, and of all remote clients of the process. The
-   * queue cannot enforce the limit, because it does not hold requests that wait for a retry. Commands of a session that the application opened are exempt, because they may renew or release a lock. Such a session has its own limit.
+   * queue cannot enforce the limit, because it does not hold requests that wait for a retry.
+   * Commands of a session that the application opened are exempt, because they may renew or release
+   * a lock. Such a session has its own limit.
    */
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {

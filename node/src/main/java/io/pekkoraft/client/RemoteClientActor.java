@@ -148,7 +148,8 @@ final class RemoteClientActor {
    * Starts the actor.
    *
    * @param maxSent the maximum number of requests in flight
-   * @param candidates supplies the Artery addresses of processes that may have members. It is called repeatedly while no leader is known
+   * @param candidates supplies the Artery addresses of processes that may have members. It is
+   *     called repeatedly while no leader is known
    */
   static Handle start(
       ActorSystem<?> system,
@@ -334,7 +335,10 @@ final class RemoteClientActor {
     group.poll(contact);
   }
 
-  /** Counts the rounds that passed while the client was resting. After enough rounds without a reachable leader, requests go to a follower. */
+  /**
+   * Counts the rounds that passed while the client was resting. After enough rounds without a
+   * reachable leader, requests go to a follower.
+   */
   private void countRoundsOfRest() {
     if (isResting) {
       long rounds = (time.monotonicNanos() - countedNanos) / roundNanos;

@@ -214,7 +214,10 @@ final class RemoteGroup {
     return epoch != 0 && epoch != epochs.present();
   }
 
-  /** Returns whether the process knows a leader in the current epoch. Outdated answers count too. Otherwise, after an idle period, the first process to answer would decide the epoch. */
+  /**
+   * Returns whether the process knows a leader in the current epoch. Outdated answers count too.
+   * Otherwise, after an idle period, the first process to answer would decide the epoch.
+   */
   private boolean hasLeaderOfEpoch(RemoteMember contact) {
     return contact.isReachable() && isOfEpoch(contact) && contact.knowsLeader;
   }
@@ -270,7 +273,10 @@ final class RemoteGroup {
   }
 
   /**
-   * Returns whether the view comes from a removed member whose pending requests should be resent elsewhere at once. A removed member reports a commit index but no term. It would hold the requests for an election timeout. Only the journal's clients ({@code AT_LEADER}) resend, because all their requests are idempotent.
+   * Returns whether the view comes from a removed member whose pending requests should be resent
+   * elsewhere at once. A removed member reports a commit index but no term. It would hold the
+   * requests for an election timeout. Only the journal's clients ({@code AT_LEADER}) resend,
+   * because all their requests are idempotent.
    */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
@@ -318,7 +324,9 @@ final class RemoteGroup {
   }
 
   /**
-   * Returns whether the process can forward requests to the leader. A witness cannot, and is not listed in {@link #members}. A member in the client's own process is of no use either, because it shares the client's connection to the unreachable leader.
+   * Returns whether the process can forward requests to the leader. A witness cannot, and is not
+   * listed in {@link #members}. A member in the client's own process is of no use either, because
+   * it shares the client's connection to the unreachable leader.
    */
   private boolean canForward(RemoteMember contact) {
     return serves(contact)

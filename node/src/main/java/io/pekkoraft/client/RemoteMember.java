@@ -39,7 +39,10 @@ final class RemoteMember {
   /** The time of the last answer to a poll. */
   long answeredNanos;
 
-  /** Whether the client has been idle for long since this process last answered. If so, the process gets no requests until it answers again. */
+  /**
+   * Whether the client has been idle for long since this process last answered. If so, the process
+   * gets no requests until it answers again.
+   */
   boolean isOutdated;
 
   /** Why the process cannot be used. The text appears in a {@code NoLeader} outcome. */
@@ -56,7 +59,10 @@ final class RemoteMember {
     return hasAnswered && missedPolls < POLLS_UNTIL_SUSPECTED;
   }
 
-  /** Returns whether the process was reachable before the client went idle, and has not answered since. */
+  /**
+   * Returns whether the process was reachable before the client went idle, and has not answered
+   * since.
+   */
   boolean isAwaited() {
     return isOutdated && isReachable();
   }

@@ -96,7 +96,10 @@ public final class RequestQueue implements RequestChannel {
     this.isRemote = isRemote;
   }
 
-  /** Limits a duration to between zero and a year, so that adding it to a clock reading cannot overflow. */
+  /**
+   * Limits a duration to between zero and a year, so that adding it to a clock reading cannot
+   * overflow.
+   */
   public static Duration bounded(Duration time) {
     return time.isNegative() ? Duration.ZERO : time.compareTo(LONGEST) < 0 ? time : LONGEST;
   }
@@ -230,7 +233,10 @@ public final class RequestQueue implements RequestChannel {
         new QueuedRequest.OfRead(this, new byte[0], consistency, true, timeout, ANY_EPOCH, trace));
   }
 
-  /** Submits a membership change. The leader gets only 90% of the timeout, so that its explanation of a failure reaches the caller in time. */
+  /**
+   * Submits a membership change. The leader gets only 90% of the timeout, so that its explanation
+   * of a failure reaches the caller in time.
+   */
   public CompletionStage<MembershipOutcome> submitMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
     long patienceNanos = bounded(timeout).multipliedBy(9).dividedBy(10).toNanos();

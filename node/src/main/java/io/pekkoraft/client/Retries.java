@@ -45,7 +45,8 @@ public final class Retries {
   }
 
   /**
-   * Retries an idempotent change. It is retried even if the member has failed, because a failed member may rejoin the group as a new member.
+   * Retries an idempotent change. It is retried even if the member has failed, because a failed
+   * member may rejoin the group as a new member.
    *
    * @param firstAttempt how long the first attempt may take if there is time for another
    * @param sleep as for {@link #untilLed}

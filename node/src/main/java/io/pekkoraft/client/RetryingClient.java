@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * ClientScheduler#handOver} before returning them to the application.
  */
 public final class RetryingClient {
-  /** How often the pause after {@code Overloaded} may double. The client backs off because each refusal may cost a log entry. */
+  /**
+   * How often the pause after {@code Overloaded} may double. The client backs off because each
+   * refusal may cost a log entry.
+   */
   private static final int MAX_DOUBLINGS = 3;
 
   private final ClientScheduler scheduler;
@@ -54,7 +57,8 @@ public final class RetryingClient {
   }
 
   /**
-   * Sends and retries a command with an idempotency key. Once an attempt may have taken effect, all retries are bound to that attempt's epoch, because another epoch may have lost the key.
+   * Sends and retries a command with an idempotency key. Once an attempt may have taken effect, all
+   * retries are bound to that attempt's epoch, because another epoch may have lost the key.
    */
   public CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, EpochBinding epoch) {

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the sessions
  */
 final class SessionPool<S extends RaftSession> {
-  /** The pending commands per session. This is half of what the group allows, so that one late answer does not hold up later commands. */
+  /**
+   * The pending commands per session. This is half of what the group allows, so that one late
+   * answer does not hold up later commands.
+   */
   private static final int COMMANDS_PER_SESSION = SessionTable.MAX_ANSWERS / 2;
 
   private final class Slot {

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Numbers the commands of a session, and decides which of them may be sent. The group stores the answers from the lowest unanswered number onwards, and has limited room for them. It would refuse a command that is too far ahead of that number, and each refusal costs a log entry. Such commands therefore wait here. Not thread-safe.
+ * Numbers the commands of a session, and decides which of them may be sent. The group stores the
+ * answers from the lowest unanswered number onwards, and has limited room for them. It would refuse
+ * a command that is too far ahead of that number, and each refusal costs a log entry. Such commands
+ * therefore wait here. Not thread-safe.
  */
 final class SessionWindow {
 
@@ -55,7 +58,10 @@ final class SessionWindow {
     return held.computeIfAbsent(number, first -> new CompletableFuture<>());
   }
 
-  /** Handles a command that the group refused for lack of room. The window shrinks to end before that command. */
+  /**
+   * Handles a command that the group refused for lack of room. The window shrinks to end before
+   * that command.
+   */
   void refused(long number) {
     width = Math.max(1, Math.min(width, number - firstUnanswered()));
   }

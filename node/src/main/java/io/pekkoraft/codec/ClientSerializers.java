@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializers for the messages between remote clients and members. */
 final class ClientSerializers {
-  /** The minimum size of a request: one byte each for id delta, kind, timeout and command length. */
+  /**
+   * The minimum size of a request: one byte each for id delta, kind, timeout and command length.
+   */
   private static final int MIN_REQUEST_BYTES = 4;
 
   private static final Duration LONGEST = Duration.ofDays(365);

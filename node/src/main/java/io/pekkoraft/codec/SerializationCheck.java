@@ -16,7 +16,9 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Checks at startup that the message types of pekko-raft are bound to the right serializers. The bindings can be overridden by the configuration, or lost when a repackaged jar omits {@code reference.conf}. Without this check, the only symptom would be that members receive no messages.
+ * Checks at startup that the message types of pekko-raft are bound to the right serializers. The
+ * bindings can be overridden by the configuration, or lost when a repackaged jar omits {@code
+ * reference.conf}. Without this check, the only symptom would be that members receive no messages.
  */
 public final class SerializationCheck {
 

@@ -10,7 +10,8 @@ import io.pekkoraft.message.Resignation;
  * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses
  * that round, so a member of 0.3.0 ignores the message.
  *
- * <p>The flight recorder and the test kit also show the wire form, because programs written for earlier releases expect that form.
+ * <p>The flight recorder and the test kit also show the wire form, because programs written for
+ * earlier releases expect that form.
  */
 public final class WireForms {
   private WireForms() {}

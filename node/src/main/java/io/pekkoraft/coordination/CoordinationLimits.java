@@ -38,7 +38,8 @@ public final class CoordinationLimits {
   public static final long MAX_TIME_TO_LIVE_NANOS = 86_400_000_000_000L;
 
   /**
-   * The greatest timestamp that may be used as a fencing token; it lies in the year 2112. This leaves 2^52 further tokens below 2^53, the limit of exact integers in JSON and JavaScript.
+   * The greatest timestamp that may be used as a fencing token; it lies in the year 2112. This
+   * leaves 2^52 further tokens below 2^53, the limit of exact integers in JSON and JavaScript.
    */
   public static final long MAX_TIME_OF_DAY_MICROS = 1L << 52;
 

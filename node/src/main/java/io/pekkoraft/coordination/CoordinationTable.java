@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that records which session holds which name. {@link Grants} decides whether a
- * session gets or loses a name. The table only ensures that two conflicting decisions cannot both take effect.
+ * session gets or loses a name. The table only ensures that two conflicting decisions cannot both
+ * take effect.
  *
  * <p>Any thread may call {@link #view} while commands are applied.
  */

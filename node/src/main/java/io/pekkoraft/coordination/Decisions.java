@@ -34,14 +34,16 @@ final class Decisions {
   private long proposed;
 
   /**
-   * Forgets all proposals when a new term begins. This is safe because a proposal of an earlier term is never applied after a proposal of the new term.
+   * Forgets all proposals when a new term begins. This is safe because a proposal of an earlier
+   * term is never applied after a proposal of the new term.
    */
   void clear() {
     pending.clear();
   }
 
   /**
-   * Adds a no-op proposal as a barrier. After a restart of the coordinator actor, proposals of its previous instance may still be in flight. They are all settled once the barrier is applied.
+   * Adds a no-op proposal as a barrier. After a restart of the coordinator actor, proposals of its
+   * previous instance may still be in flight. They are all settled once the barrier is applied.
    */
   void awaitAllBefore(long term) {
     pending.put(BARRIER.name(), new Pending(new TableProposal(++proposed, term, BARRIER), null));

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A <em>chained</em> lease ends no later than the leader's own lease. It therefore expires
  *       before another leader is elected, except in a leadership transfer.
- *   <li>A lease with a <em>time to live</em> starts when the session sends its ping. The leader answers only while its own lease is valid, so the ping was sent before any later leader was elected.
+ *   <li>A lease with a <em>time to live</em> starts when the session sends its ping. The leader
+ *       answers only while its own lease is valid, so the ping was sent before any later leader was
+ *       elected.
  *   <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the
  *       revocation is pending, the session gets no pong that could renew the lease ({@link
  *       Decisions#isWithheld}).
@@ -215,7 +217,8 @@ public final class Grants {
   }
 
   /**
-   * Returns true if the request must be refused because the name has another holder. If that holder has the same owner and has stopped pinging, the request waits instead.
+   * Returns true if the request must be refused because the name has another holder. If that holder
+   * has the same owner and has stopped pinging, the request waits instead.
    */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
@@ -299,8 +302,8 @@ public final class Grants {
   }
 
   /**
-   * Returns true if the chained leases that this member granted in earlier terms have expired.
-   * They need a separate check, because voters may re-elect a leader before its old lease has expired.
+   * Returns true if the chained leases that this member granted in earlier terms have expired. They
+   * need a separate check, because voters may re-elect a leader before its old lease has expired.
    */
   private boolean isOverFromEarlierTerms(long nowNanos) {
     Long answered = answeredBeforeNanos;

@@ -25,7 +25,8 @@ public record GrantsSettings(
   }
 
   /**
-   * Returns how long a new leader waits for the first ping of a session before it treats the session as silent.
+   * Returns how long a new leader waits for the first ping of a session before it treats the
+   * session as silent.
    */
   long attachNanos() {
     return Math.max(3 * pingIntervalNanos, handlerGraceNanos);

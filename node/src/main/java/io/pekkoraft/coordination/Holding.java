@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class Holding {
   /**
-   * The group is assumed to have been reset if all pongs are stale for this multiple of the leader's lease duration.
+   * The group is assumed to have been reset if all pongs are stale for this multiple of the
+   * leader's lease duration.
    */
   private static final int SILENT_LEASES = 20;
 
@@ -62,7 +63,8 @@ public final class Holding {
   }
 
   /**
-   * @param endedBootIds the boot ids of recent sessions with the same name whose processes are known to have ended
+   * @param endedBootIds the boot ids of recent sessions with the same name whose processes are
+   *     known to have ended
    */
   public Holding(SessionId id, List<Long> endedBootIds) {
     this.id = id;
@@ -260,7 +262,9 @@ public final class Holding {
   }
 
   /**
-   * Returns false for a pong that arrives out of order. Such a pong may list a grant that this session has since released, and the leader reassigns a released name without waiting for the lease to expire.
+   * Returns false for a pong that arrives out of order. Such a pong may list a grant that this
+   * session has since released, and the leader reassigns a released name without waiting for the
+   * lease to expire.
    */
   private boolean isNewest(Pong pong) {
     Pong before = newest;
@@ -268,7 +272,10 @@ public final class Holding {
   }
 
   /**
-   * Returns true if the group was recovered or restored since the last pong. The lost part of its log may have given a name to another session, with a greater token. The caller therefore releases every grant whose lease is no longer valid, so that the name is granted again with a new token.
+   * Returns true if the group was recovered or restored since the last pong. The lost part of its
+   * log may have given a name to another session, with a greater token. The caller therefore
+   * releases every grant whose lease is no longer valid, so that the name is granted again with a
+   * new token.
    */
   private boolean isFirstOfRecoveredGroup(Pong pong) {
     Pong before = newest;

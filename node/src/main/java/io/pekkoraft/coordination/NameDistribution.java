@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the names assigned to each eligible session. The counts decide which session hosts a new name, and which name is moved to balance the load.
+ * Counts the names assigned to each eligible session. The counts decide which session hosts a new
+ * name, and which name is moved to balance the load.
  */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
@@ -57,7 +58,10 @@ final class NameDistribution {
     return byVersion == 0 ? of(one.id) < of(other.id) : byVersion > 0;
   }
 
-  /** Returns true if the sessions that offer the name run different application versions. A rolling update is then in progress, and will move the name anyway. */
+  /**
+   * Returns true if the sessions that offer the name run different application versions. A rolling
+   * update is then in progress, and will move the name anyway.
+   */
   private boolean hasMixedVersions(String name, KnownSession holder) {
     return receivers.stream()
         .anyMatch(other -> other.offers(name) && other.compareVersion(holder) != 0);

@@ -36,10 +36,16 @@ public record Pong(
     List<Instance> instances)
     implements CoordinationMessage {
 
-  /** The number of low bits of the counter that count microseconds. They suffice for a term of eight years. */
+  /**
+   * The number of low bits of the counter that count microseconds. They suffice for a term of eight
+   * years.
+   */
   private static final int COUNTER_BITS = 48;
 
-  /** The mask of the epoch hash in the counter's high bits. It has 14 bits, because the wire format limits a counter to 62 bits. */
+  /**
+   * The mask of the epoch hash in the counter's high bits. It has 14 bits, because the wire format
+   * limits a counter to 62 bits.
+   */
   private static final long EPOCH_MASK = (1 << 14) - 1;
 
   /**
@@ -80,7 +86,9 @@ public record Pong(
   public record Refusal(String name, String heldBy) {}
 
   /**
-   * Returns the first counter of an epoch, whose high bits hold a hash of the epoch. The hash distinguishes two restores of the same backup, which use the same terms. It is part of the counter because older releases could not read an additional field.
+   * Returns the first counter of an epoch, whose high bits hold a hash of the epoch. The hash
+   * distinguishes two restores of the same backup, which use the same terms. It is part of the
+   * counter because older releases could not read an additional field.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;

@@ -23,7 +23,8 @@ final class SessionRequests {
   record Asked(Acquisition acquisition, long sinceNanos) {}
 
   /**
-   * The estimated number of bytes that a name adds to a ping, not counting its characters. The estimate includes the name's entries in the lists of instances and releases.
+   * The estimated number of bytes that a name adds to a ping, not counting its characters. The
+   * estimate includes the name's entries in the lists of instances and releases.
    */
   private static final int OFFER_OVERHEAD = 48;
 

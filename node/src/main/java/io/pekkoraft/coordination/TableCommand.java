@@ -4,7 +4,8 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command of the {@link CoordinationTable}. Each command is a compare-and-set: it takes effect only if the name currently has the expected token.
+ * A command of the {@link CoordinationTable}. Each command is a compare-and-set: it takes effect
+ * only if the name currently has the expected token.
  */
 @InternalApi
 public sealed interface TableCommand {

@@ -7,7 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param token the fencing token, which increases with each grant across all names
  * @param owner the owner name that the application gave; may be empty
- * @param timeToLiveNanos the duration of the lease, or 0 if the lease ends with the leader's own lease
+ * @param timeToLiveNanos the duration of the lease, or 0 if the lease ends with the leader's own
+ *     lease
  */
 @InternalApi
 public record TableEntry(

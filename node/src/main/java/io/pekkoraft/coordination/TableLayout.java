@@ -152,7 +152,10 @@ final class TableLayout {
     return new SessionId(name, input.readLong());
   }
 
-  /** Reads a text and rejects invalid UTF-8. Invalid bytes decode to replacement characters, which are longer, so the text could exceed its limit when it is encoded again. */
+  /**
+   * Reads a text and rejects invalid UTF-8. Invalid bytes decode to replacement characters, which
+   * are longer, so the text could exceed its limit when it is encoded again.
+   */
   private static String readText(Input input, String what, int maxBytes) {
     String text = Fields.readText(input, what, maxBytes);
     if (text.indexOf(CoordinationLimits.NOT_UTF_8) >= 0) {

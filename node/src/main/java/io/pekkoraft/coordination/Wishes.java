@@ -13,7 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param watching the names whose location the session watches
  * @param acquiring the pending lease requests
  * @param leaving true if the session accepts no more assignments
- * @param endedBootIds the boot ids of earlier processes at the same address that are known to have ended. The leader can revoke their grants without waiting for the leases
+ * @param endedBootIds the boot ids of earlier processes at the same address that are known to have
+ *     ended. The leader can revoke their grants without waiting for the leases
  * @param appVersion the version of the application, or empty if none is set
  */
 @InternalApi

@@ -8,7 +8,8 @@
  * core}, simulates the protocol. The actors cannot move here, because they implement {@code
  * io.pekkoraft.session.Session}, which is released in the jar of {@code core}.
  *
- * <p>Locks ({@code io.pekkoraft.structures}) are a separate mechanism, and are renewed through the log. Locks and this protocol share only {@link io.pekkoraft.rules.ClockDrift} and {@link
+ * <p>Locks ({@code io.pekkoraft.structures}) are a separate mechanism, and are renewed through the
+ * log. Locks and this protocol share only {@link io.pekkoraft.rules.ClockDrift} and {@link
  * io.pekkoraft.rules.FencingTokens}.
  *
  * <p>Terms:

@@ -21,18 +21,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the downing protocol: it admits Cluster nodes, renews their leases, and expels them.
+ * The leader's side of the downing protocol: it admits Cluster nodes, renews their leases, and
+ * expels them.
  *
- * <p>Each node has a <em>gate</em>, which holds back the messages of its entities and singletons when its lease has expired. As long as clocks stay within the drift bound, no node is expelled while its gate is open:
+ * <p>Each node has a <em>gate</em>, which holds back the messages of its entities and singletons
+ * when its lease has expired. As long as clocks stay within the drift bound, no node is expelled
+ * while its gate is open:
  *
  * <ul>
  *   <li>A lease ends no later than the leader's own, as in {@link
  *       io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it
- *       arrives. Such a lease is still useful, because the gate stays open for a while after a lease expires. The arbiter measures all its waits from that expiry.
+ *       arrives. Such a lease is still useful, because the gate stays open for a while after a
+ *       lease expires. The arbiter measures all its waits from that expiry.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       BarredNodes}). Until then the bar may be lifted.
- *   <li>A proposal is appended in this term or never, so a later leader applies it before granting any lease.
+ *   <li>A proposal is appended in this term or never, so a later leader applies it before granting
+ *       any lease.
  * </ul>
  *
  * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
@@ -44,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *       therefore treat all nodes of the old epoch as crashed.
  *   <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of
  *       the old group has ended and its holder's gate has closed.
- *   <li>The new epoch then expels all nodes of the {@link Roster} that it inherited, and afterwards records its own number in the roster. From then on, the rules above apply.
+ *   <li>The new epoch then expels all nodes of the {@link Roster} that it inherited, and afterwards
+ *       records its own number in the roster. From then on, the rules above apply.
  * </ul>
  *
  * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
@@ -90,7 +96,8 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report. Returns null if the leadership has ended, or if its last confirmation by a majority is too old.
+   * Answers a report. Returns null if the leadership has ended, or if its last confirmation by a
+   * majority is too old.
    *
    * @param nowNanos the clock, read after the report was received
    */
@@ -142,7 +149,9 @@ public final class Arbiter {
   }
 
   /**
-   * Bars a node of another epoch, so that any new nodes in that node's Cluster can down it. A node that was never admitted is barred only after {@code heal-within}, because this group may be the obsolete one. Healthy nodes report to an obsolete group while their own group elects a leader.
+   * Bars a node of another epoch, so that any new nodes in that node's Cluster can down it. A node
+   * that was never admitted is barred only after {@code heal-within}, because this group may be the
+   * obsolete one. Healthy nodes report to an obsolete group while their own group elects a leader.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -204,18 +213,25 @@ public final class Arbiter {
     return due(nowNanos);
   }
 
-  /** Returns true if broken links remain unresolved because every possible choice of nodes to expel would cost a group its majority. */
+  /**
+   * Returns true if broken links remain unresolved because every possible choice of nodes to expel
+   * would cost a group its majority.
+   */
   public boolean isStuckAtCut() {
     return cuts.isStuck();
   }
 
-  /** Describes the links that have been broken for too long, or returns an empty string if there are none. */
+  /**
+   * Describes the links that have been broken for too long, or returns an empty string if there are
+   * none.
+   */
   public String describeCut() {
     return cuts.describe();
   }
 
   /**
-   * Returns the expulsions committed under this leader since the last call. They include expulsions from other Clusters, which no admitted node would announce.
+   * Returns the expulsions committed under this leader since the last call. They include expulsions
+   * from other Clusters, which no admitted node would announce.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -359,7 +375,9 @@ public final class Arbiter {
   }
 
   /**
-   * Bars nodes that are not in the Cluster of the admitted nodes. Such a node is in a second Cluster, or its seed node failed before gossiping the join. It must restart, because a node can join only once.
+   * Bars nodes that are not in the Cluster of the admitted nodes. Such a node is in a second
+   * Cluster, or its seed node failed before gossiping the join. It must restart, because a node can
+   * join only once.
    */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
     Set<ClusterNode> foreign =
@@ -427,7 +445,8 @@ public final class Arbiter {
 
   /**
    * Returns true if the node is running and a group would lose its majority without it. Such a node
-   * is never barred or expelled, with two exceptions. A node that has resigned will terminate anyway, and a node of another epoch cannot vote in this epoch.
+   * is never barred or expelled, with two exceptions. A node that has resigned will terminate
+   * anyway, and a node of another epoch cannot vote in this epoch.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
     Map<ClusterNode, Report> recent = tracker.recent(nowNanos);
@@ -462,7 +481,10 @@ public final class Arbiter {
     pending.putIfAbsent(command.name(), new Proposed(command, nowNanos - times.electionNanos()));
   }
 
-  /** Returns the commands to propose now. A command is retried until its table entry changes; the expected token makes retries harmless. */
+  /**
+   * Returns the commands to propose now. A command is retried until its table entry changes; the
+   * expected token makes retries harmless.
+   */
   private List<TableCommand> due(long nowNanos) {
     List<TableCommand> commands = new ArrayList<>();
     for (Map.Entry<String, Proposed> entry : pending.entrySet()) {

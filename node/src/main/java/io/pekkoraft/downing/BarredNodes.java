@@ -16,11 +16,17 @@ import java.util.function.Predicate;
 /**
  * Tracks the barred nodes, which get no more leases, and decides when each may be expelled.
  *
- * <p>An expulsion is delayed at least by the short wait of {@link DowningTimes}, so that the node's message handlers have finished. This guarantee depends only on the clocks. If the node may be running without knowing that it is barred, the long wait applies, so that the node can also stop its streams and other work. If the node has left the Cluster, the expulsion also waits for the removal margin, unless the node's work is known to have ended.
+ * <p>An expulsion is delayed at least by the short wait of {@link DowningTimes}, so that the node's
+ * message handlers have finished. This guarantee depends only on the clocks. If the node may be
+ * running without knowing that it is barred, the long wait applies, so that the node can also stop
+ * its streams and other work. If the node has left the Cluster, the expulsion also waits for the
+ * removal margin, unless the node's work is known to have ended.
  *
- * <p>Only the short wait applies to a node that Pekko has downed. This case must be quick: it occurs at each restart at the same address, and no shard can start until the node is expelled.
+ * <p>Only the short wait applies to a node that Pekko has downed. This case must be quick: it
+ * occurs at each restart at the same address, and no shard can start until the node is expelled.
  *
- * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group needs the node later.
+ * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group
+ * needs the node later.
  */
 final class BarredNodes {
   /**
@@ -40,7 +46,8 @@ final class BarredNodes {
   private final Set<ClusterNode> ended = new HashSet<>();
 
   /**
-   * The latest lease granted to each node. The map is kept across terms, because voters may re-elect a leader before its old lease has expired.
+   * The latest lease granted to each node. The map is kept across terms, because voters may
+   * re-elect a leader before its old lease has expired.
    */
   private final Map<ClusterNode, Grant> grants = new HashMap<>();
 
@@ -130,7 +137,8 @@ final class BarredNodes {
   }
 
   /**
-   * Records that a node has given up its lease for good. A node older than 0.5.0 does so a few seconds after its removal even if it is still busy, so its removal margin still applies.
+   * Records that a node has given up its lease for good. A node older than 0.5.0 does so a few
+   * seconds after its removal even if it is still busy, so its removal margin still applies.
    */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);

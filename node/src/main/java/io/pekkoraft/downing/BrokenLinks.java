@@ -30,7 +30,9 @@ final class BrokenLinks {
   private String description = "";
 
   /**
-   * @param longestStepNanos the maximum time that one call of {@link #decide} adds to the age of a broken link. A longer gap between calls means that this process was paused or was not the leader
+   * @param longestStepNanos the maximum time that one call of {@link #decide} adds to the age of a
+   *     broken link. A longer gap between calls means that this process was paused or was not the
+   *     leader
    */
   BrokenLinks(long healWithinNanos, long longestStepNanos) {
     this.longestStepNanos = longestStepNanos;
@@ -44,13 +46,17 @@ final class BrokenLinks {
   }
 
   /**
-   * Describes the broken links that caused the latest decision, or returns an empty string once all links have healed.
+   * Describes the broken links that caused the latest decision, or returns an empty string once all
+   * links have healed.
    */
   String describe() {
     return description;
   }
 
-  /** Returns true if links have been broken for too long, but every possible choice of nodes to expel would cost a group its majority. */
+  /**
+   * Returns true if links have been broken for too long, but every possible choice of nodes to
+   * expel would cost a group its majority.
+   */
   boolean isStuck() {
     return stuck;
   }

@@ -56,7 +56,9 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Whether an entity is still alive after the Cluster Sharding phase of the coordinated shutdown. */
+  /**
+   * Whether an entity is still alive after the Cluster Sharding phase of the coordinated shutdown.
+   */
   default boolean hasOverdueEntities() {
     return false;
   }

@@ -14,7 +14,8 @@ import java.util.Set;
  * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
  * one running node.
  *
- * <p>The choice never relies on a leadership transfer, because the broken links may prevent the transfer.
+ * <p>The choice never relies on a leadership transfer, because the broken links may prevent the
+ * transfer.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search returns its best result after this many steps. */
@@ -109,7 +110,8 @@ final class CutRule {
   }
 
   /**
-   * Returns a lower bound of the remaining cost. It picks broken links that have no node in common, because each such link needs its own expulsion.
+   * Returns a lower bound of the remaining cost. It picks broken links that have no node in common,
+   * because each such link needs its own expulsion.
    */
   private long leastFurtherCost(BitSet chosen) {
     BitSet used = (BitSet) chosen.clone();

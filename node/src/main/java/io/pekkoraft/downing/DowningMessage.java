@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message between a node and the arbiter. It may be lost, repeated, reordered or relayed.
  *
- * <p>Node leases do not reuse the messages for leases on names. An expulsion must be final, but a leader of release 0.2.0 would grant a revoked name to the next process that asks.
+ * <p>Node leases do not reuse the messages for leases on names. An expulsion must be final, but a
+ * leader of release 0.2.0 would grant a revoked name to the next process that asks.
  */
 public sealed interface DowningMessage {
 
@@ -37,13 +38,16 @@ public sealed interface DowningMessage {
    *
    * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
-   * @param lacksLease true if the node has stopped its work, has been paused for a long time, or has never had a lease
-   * @param hadOutage true if the node has lacked a lease for so long that a working leader would have expelled it. The flag stays set for a while after the next lease arrives
+   * @param lacksLease true if the node has stopped its work, has been paused for a long time, or
+   *     has never had a lease
+   * @param hadOutage true if the node has lacked a lease for so long that a working leader would
+   *     have expelled it. The flag stays set for a while after the next lease arrives
    * @param logDecides false while the node still has another downing provider
    * @param hasFailedMember true if a Raft member in the node's process has failed
    * @param resigned the reason why the node has stopped its work for good, or null if it has not
    * @param members the UIDs of the Cluster members that the node knows
-   * @param departed the Cluster members that were downed or removed, but are not yet known to be expelled
+   * @param departed the Cluster members that were downed or removed, but are not yet known to be
+   *     expelled
    * @param unreachable the Cluster members that this node itself cannot reach
    * @param canWait false if the node, or a member that relays the report, runs release 0.3.0
    * @param hasStopped true if none of its entities and singletons is left

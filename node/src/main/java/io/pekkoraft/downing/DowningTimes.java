@@ -5,9 +5,13 @@ import io.pekkoraft.rules.ClockDrift;
 /**
  * The durations of the protocol, in nanoseconds. {@code reference.conf} explains them.
  *
- * <p>When a node's lease has ended, the arbiter waits before it expels the node. During the <em>short wait</em> the node closes its <em>gate</em>, which stops message delivery to its entities and singletons. Their handlers therefore never overlap with those of their replacements on other nodes. The <em>long wait</em> also lets a running node stop all its other work.
+ * <p>When a node's lease has ended, the arbiter waits before it expels the node. During the
+ * <em>short wait</em> the node closes its <em>gate</em>, which stops message delivery to its
+ * entities and singletons. Their handlers therefore never overlap with those of their replacements
+ * on other nodes. The <em>long wait</em> also lets a running node stop all its other work.
  *
- * <p>Nodes use the shorter timeouts of release 0.3.0 while a member of that release is present. That member could become the arbiter, and would wait only for those timeouts.
+ * <p>Nodes use the shorter timeouts of release 0.3.0 while a member of that release is present.
+ * That member could become the arbiter, and would wait only for those timeouts.
  *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
  * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same
@@ -31,7 +35,10 @@ public record DowningTimes(
   /** The resolver waits this long before it decides, and again before it moves the work. */
   static final long RESOLVER_MARGIN_NANOS = 20 * SECOND;
 
-  /** The longest time that a node waits for a lease during a coordinated shutdown. It is well below the 10 s that the shutdown allows for the handover of shards. */
+  /**
+   * The longest time that a node waits for a lease during a coordinated shutdown. It is well below
+   * the 10 s that the shutdown allows for the handover of shards.
+   */
   static final long PAUSE_IN_SHUTDOWN_NANOS = 3 * SECOND;
 
   /** The times that an arbiter of 0.3.0 relies on. */
@@ -65,8 +72,8 @@ public record DowningTimes(
   }
 
   /**
-   * How long a node that has left may keep working after its removal. With the default settings this is
-   * the resolver's margin, and it grows in proportion with {@code stop-after}.
+   * How long a node that has left may keep working after its removal. With the default settings
+   * this is the resolver's margin, and it grows in proportion with {@code stop-after}.
    */
   long removalMarginNanos() {
     return Math.min(stopAfterNanos, Math.max(RESOLVER_MARGIN_NANOS, stopAfterNanos / 9 * 4));

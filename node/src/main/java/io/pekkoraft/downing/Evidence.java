@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Finds the admitted nodes that appear to be dead, and so can be expelled without the long wait of {@link DowningTimes}. The evidence can be wrong, so the short wait always applies.
+ * Finds the admitted nodes that appear to be dead, and so can be expelled without the long wait of
+ * {@link DowningTimes}. The evidence can be wrong, so the short wait always applies.
  */
 final class Evidence {
   private final DowningTimes times;
@@ -28,7 +29,8 @@ final class Evidence {
   }
 
   /**
-   * @param canSpare tests whether all groups keep their majority without a node. If they do not, the node is not declared dead merely because it is unreachable
+   * @param canSpare tests whether all groups keep their majority without a node. If they do not,
+   *     the node is not declared dead merely because it is unreachable
    */
   List<ClusterNode> dead(
       Roster roster,
@@ -54,7 +56,9 @@ final class Evidence {
   }
 
   /**
-   * Returns true if all reporting nodes find the given node unreachable, and at least one has done so for {@code stop-after}. The nodes measure this time, because the arbiter's own timer restarts after an election or a pause of the leader.
+   * Returns true if all reporting nodes find the given node unreachable, and at least one has done
+   * so for {@code stop-after}. The nodes measure this time, because the arbiter's own timer
+   * restarts after an election or a pause of the leader.
    */
   private static boolean isLost(
       ClusterNode node, List<ClusterNode> admitted, Map<ClusterNode, Report> recent) {
@@ -76,7 +80,8 @@ final class Evidence {
   }
 
   /**
-   * Detects that the whole Cluster has restarted at new addresses. This is assumed when, for some time, reports arrive from a new Cluster but from no admitted node.
+   * Detects that the whole Cluster has restarted at new addresses. This is assumed when, for some
+   * time, reports arrive from a new Cluster but from no admitted node.
    */
   private boolean allHaveRestarted(
       long reporting, Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {

@@ -5,7 +5,10 @@ import java.util.stream.Stream;
 /** The committed decision that a node never gets a lease again. */
 public record Expulsion(ClusterNode node, Cause cause) {
 
-  /** The reason for an expulsion. The names of the constants are stored and sent, so they must not change. */
+  /**
+   * The reason for an expulsion. The names of the constants are stored and sent, so they must not
+   * change.
+   */
   public enum Cause {
     SILENT("it stopped renewing its lease"),
     CUT("it and other nodes could not reach each other"),

@@ -49,7 +49,8 @@ public record Majorities(List<Group> groups, Set<String> running) {
 
     /**
      * Returns true if these voters can elect a leader. Witnesses count only if the current leader
-     * is among the voters. Any other candidate may lack entries that a witness has, and would then not get the witness's vote.
+     * is among the voters. Any other candidate may lack entries that a witness has, and would then
+     * not get the witness's vote.
      */
     private boolean worksWith(List<NodeId> voters) {
       boolean keepsLeader = leader != null && voters.contains(leader);
@@ -67,7 +68,9 @@ public record Majorities(List<Group> groups, Set<String> running) {
   }
 
   /**
-   * Merges the views of several processes. A member that is cut off knows no leader, and without a known leader witnesses do not count towards a majority. Such a leaderless view is therefore dropped if another process knows a leader for each of its groups with that configuration.
+   * Merges the views of several processes. A member that is cut off knows no leader, and without a
+   * known leader witnesses do not count towards a majority. Such a leaderless view is therefore
+   * dropped if another process knows a leader for each of its groups with that configuration.
    *
    * @param views the groups of each process
    */
@@ -91,7 +94,10 @@ public record Majorities(List<Group> groups, Set<String> running) {
     return groups.stream().anyMatch(group -> !group.votersAt(node.address()::equals).isEmpty());
   }
 
-  /** Returns true if every group with a voter on the given nodes can still elect a leader without those nodes. */
+  /**
+   * Returns true if every group with a voter on the given nodes can still elect a leader without
+   * those nodes.
+   */
   boolean canSpare(Collection<ClusterNode> nodes) {
     Set<String> lost = nodes.stream().map(ClusterNode::address).collect(Collectors.toSet());
     for (Group group : groups) {

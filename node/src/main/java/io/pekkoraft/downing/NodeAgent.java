@@ -21,16 +21,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's side of the downing protocol. The agent renews the node's lease, and carries out committed expulsions. When the lease expires, the agent first pauses and later stops the node's entities and singletons. It never downs another node by its own decision.
+ * A node's side of the downing protocol. The agent renews the node's lease, and carries out
+ * committed expulsions. When the lease expires, the agent first pauses and later stops the node's
+ * entities and singletons. It never downs another node by its own decision.
  *
  * <p>A node is permanently bound to one epoch of the coordination group, taken from the local
  * member or else from the first verdict. It ignores leases and expulsions of other epochs, which
- * may have forgotten that this node was expelled. The node terminates when it gets a verdict from a successor epoch, or gets verdicts only from an unrelated epoch. Its process can then restart as a new node. {@link Arbiter} has the rest of the safety argument.
+ * may have forgotten that this node was expelled. The node terminates when it gets a verdict from a
+ * successor epoch, or gets verdicts only from an unrelated epoch. Its process can then restart as a
+ * new node. {@link Arbiter} has the rest of the safety argument.
  *
- * <p>A node also terminates if it could never learn of its expulsion. There are two such cases: the node has stopped its work and is on the losing side of a network partition, by the Split Brain Resolver's rule; or most nodes with an arbiter have quarantined it. A missing lease alone never terminates a node, because a slow
- * election would then terminate all nodes.
+ * <p>A node also terminates if it could never learn of its expulsion. There are two such cases: the
+ * node has stopped its work and is on the losing side of a network partition, by the Split Brain
+ * Resolver's rule; or most nodes with an arbiter have quarantined it. A missing lease alone never
+ * terminates a node, because a slow election would then terminate all nodes.
  *
- * <p>If the phases of a coordinated shutdown time out, Pekko removes the node even though its work may still be running. So a node reports that it has given up its lease only if its entities and singletons have stopped in time. Otherwise the other nodes wait until the node appears to be dead, or until the removal margin has passed.
+ * <p>If the phases of a coordinated shutdown time out, Pekko removes the node even though its work
+ * may still be running. So a node reports that it has given up its lease only if its entities and
+ * singletons have stopped in time. Otherwise the other nodes wait until the node appears to be
+ * dead, or until the removal margin has passed.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -61,7 +70,10 @@ public final class NodeAgent {
   /** The end of the removal margin of each departed node that has left without being downed. */
   private final Map<ClusterNode, Long> marginEndNanos = new LinkedHashMap<>();
 
-  /** The departed nodes whose handoff is complete. They are remembered here because a later leader may never get their reports. */
+  /**
+   * The departed nodes whose handoff is complete. They are remembered here because a later leader
+   * may never get their reports.
+   */
   private final Set<ClusterNode> handedOff = new HashSet<>();
 
   /** True if a shutdown stopped entities by force, so their futures may still be running. */
@@ -73,7 +85,8 @@ public final class NodeAgent {
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late to be used. The arbiter's long wait never begins before this time.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter's long wait
+   * never begins before this time.
    */
   private long grantedNanos;
 
@@ -100,7 +113,8 @@ public final class NodeAgent {
   private long tickedNanos;
 
   /**
-   * The clock that measures how long other nodes have been unreachable. It stops while this process is frozen or has no lease.
+   * The clock that measures how long other nodes have been unreachable. It stops while this process
+   * is frozen or has no lease.
    */
   private long runningNanos;
 
@@ -333,7 +347,9 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if the node has been paused for half of {@code heal-within}. The node then reports that it lacks a lease, so that the arbiter prefers it when choosing nodes to expel for broken links.
+   * Returns true if the node has been paused for half of {@code heal-within}. The node then reports
+   * that it lacks a lease, so that the arbiter prefers it when choosing nodes to expel for broken
+   * links.
    */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
@@ -387,7 +403,8 @@ public final class NodeAgent {
   }
 
   /**
-   * Extends the lease. Handlers may begin for a short time after the lease ends; the arbiter's wait includes that time.
+   * Extends the lease. Handlers may begin for a short time after the lease ends; the arbiter's wait
+   * includes that time.
    */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {

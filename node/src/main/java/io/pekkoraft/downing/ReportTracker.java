@@ -10,9 +10,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps the latest report of each node, and decides when a node counts as silent. Safety does not depend on this decision, which only keeps the arbiter from expelling a node needlessly.
+ * Keeps the latest report of each node, and decides when a node counts as silent. Safety does not
+ * depend on this decision, which only keeps the arbiter from expelling a node needlessly.
  *
- * <p>The timeouts here restart at each election. The reports therefore also list the nodes that have long been unreachable, so that frequent elections cannot keep a dead node from being expelled. A node that has never reported is not expelled while Pekko can reach it, because it may still be opening a large data directory.
+ * <p>The timeouts here restart at each election. The reports therefore also list the nodes that
+ * have long been unreachable, so that frequent elections cannot keep a dead node from being
+ * expelled. A node that has never reported is not expelled while Pekko can reach it, because it may
+ * still be opening a large data directory.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}
@@ -24,7 +28,8 @@ final class ReportTracker {
   private boolean hasHeardAdmitted;
 
   /**
-   * True if an admitted node has reported an outage: it lacked a lease for so long that a working leader would have expelled it.
+   * True if an admitted node has reported an outage: it lacked a lease for so long that a working
+   * leader would have expelled it.
    */
   private boolean hadOutage;
 

@@ -16,9 +16,12 @@ import java.util.stream.Stream;
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
  * form the Cluster that the coordination group serves.
  *
- * <p>Each node is stored as an ordinary table entry. No session holds or offers the entry's name, so a leader without downing support leaves the entry unchanged. An additional entry records the epoch of the roster.
+ * <p>Each node is stored as an ordinary table entry. No session holds or offers the entry's name,
+ * so a leader without downing support leaves the entry unchanged. An additional entry records the
+ * epoch of the roster.
  *
- * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node lists it as a Cluster member.
+ * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node
+ * lists it as a Cluster member.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";

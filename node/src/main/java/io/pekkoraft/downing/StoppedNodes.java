@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the nodes whose work stays stopped although the arbiter grants them leases. This happens when the arbiter's replies are lost
- * or arrive too late. Pekko may consider such a node healthy, and would not move its shards.
+ * Finds the nodes whose work stays stopped although the arbiter grants them leases. This happens
+ * when the arbiter's replies are lost or arrive too late. Pekko may consider such a node healthy,
+ * and would not move its shards.
  */
 final class StoppedNodes {
   private final long patienceNanos;

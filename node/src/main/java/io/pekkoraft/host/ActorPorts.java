@@ -144,7 +144,8 @@ final class ActorPorts implements NodePorts {
   }
 
   /**
-   * Compacts the log. Old snapshot files are deleted only after the new descriptor is stored, because recovery may need the previous snapshot until then.
+   * Compacts the log. Old snapshot files are deleted only after the new descriptor is stored,
+   * because recovery may need the previous snapshot until then.
    */
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {

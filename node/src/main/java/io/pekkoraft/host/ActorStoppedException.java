@@ -1,7 +1,8 @@
 package io.pekkoraft.host;
 
 /**
- * Reports that one of a member's actors has stopped. An instance is created in advance for each actor, so it has no stack trace, which would only waste heap.
+ * Reports that one of a member's actors has stopped. An instance is created in advance for each
+ * actor, so it has no stack trace, which would only waste heap.
  */
 final class ActorStoppedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates backups from a member's snapshots, on the dispatcher for blocking I/O. */
 final class Backups {
-  /** How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the file. */
+  /**
+   * How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the
+   * file.
+   */
   private static final int ATTEMPTS = 5;
 
   /** Takes snapshots of the member. */

@@ -28,7 +28,9 @@ public interface HostedMember extends RaftGroup {
   CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout);
 
   /**
-   * Takes a snapshot that includes {@code laterIndex}, and stops retaining the entries up to {@code index} for slow followers. The entries are deleted a little later, unless a snapshot transfer or an absent member needs them.
+   * Takes a snapshot that includes {@code laterIndex}, and stops retaining the entries up to {@code
+   * index} for slow followers. The entries are deleted a little later, unless a snapshot transfer
+   * or an absent member needs them.
    */
   CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
 

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Tracks the addresses of the group's current members, to which this member keeps connections. The {@link AddressBook} alone is not enough: it also lists removed members, which would then be dialled forever.
+ * Tracks the addresses of the group's current members, to which this member keeps connections. The
+ * {@link AddressBook} alone is not enough: it also lists removed members, which would then be
+ * dialled forever.
  */
 final class KeptProcesses implements NodeObserver {
   private final AddressBook book;

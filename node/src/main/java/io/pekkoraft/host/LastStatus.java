@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  */
 final class LastStatus {
   /**
-   * The time without an answer after which the member counts as failed. It is long because the member may only be overloaded, and reporting a failure may trigger a restart.
+   * The time without an answer after which the member counts as failed. It is long because the
+   * member may only be overloaded, and reporting a failure may trigger a restart.
    */
   private static final long FAILURE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 

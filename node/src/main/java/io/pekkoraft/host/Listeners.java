@@ -195,7 +195,8 @@ public final class Listeners implements NodeObserver {
   }
 
   /**
-   * Clears the known leader, with two exceptions: this member has become the leader, or it has changed from a non-leader role to follower without a newer term.
+   * Clears the known leader, with two exceptions: this member has become the leader, or it has
+   * changed from a non-leader role to follower without a newer term.
    */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {

@@ -267,7 +267,10 @@ final class LocalRaftGroup implements HostedMember {
             : backups.openThrough(leastIndex, snapshots));
   }
 
-  /** Returns the source of snapshots for one backup. All attempts share the timeout, which begins now. */
+  /**
+   * Returns the source of snapshots for one backup. All attempts share the timeout, which begins
+   * now.
+   */
   private Backups.Snapshots within(Duration timeout, LongConsumer begun) {
     long deadline = time.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
     return (leastIndex, unreadable) ->

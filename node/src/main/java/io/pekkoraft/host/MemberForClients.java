@@ -35,7 +35,8 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
   }
 
   /**
-   * Converts the status to a view for clients. A failed or removed member still lists the other members, because it may be the client's only contact.
+   * Converts the status to a view for clients. A failed or removed member still lists the other
+   * members, because it may be the client's only contact.
    */
   private ClientMessage.View view(RaftStatus status) {
     NodeId leader = status.leader();

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Lets many groups take turns at one kind of work, such as elections. If all groups began at once, each would time out and try again, and none might ever finish.
+ * Lets many groups take turns at one kind of work, such as elections. If all groups began at once,
+ * each would time out and try again, and none might ever finish.
  *
  * <p>Groups get their turns in order and in batches. The pause after a batch grows with the
  * queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a

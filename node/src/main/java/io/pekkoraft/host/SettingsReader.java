@@ -134,7 +134,8 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads {@code max-command-bytes}. Its default value is capped at {@code max-uncommitted-bytes}, so that users need not lower both settings.
+   * Reads {@code max-command-bytes}. Its default value is capped at {@code max-uncommitted-bytes},
+   * so that users need not lower both settings.
    */
   private static int maxCommandBytes(Config config) {
     int bytes = bytes(config, PREFIX + "max-command-bytes");

@@ -9,9 +9,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Decides whether a member may sleep (suspend the heartbeats of its idle group), and after how much idle time. Thread-safe.
+ * Decides whether a member may sleep (suspend the heartbeats of its idle group), and after how much
+ * idle time. Thread-safe.
  *
- * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. A sleeping leader has no lease, but an application that never asked for sleep may rely on that lease. So once the application checks the lease, the member keeps its group awake. The first check blocks until the group has woken.
+ * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. A
+ * sleeping leader has no lease, but an application that never asked for sleep may rely on that
+ * lease. So once the application checks the lease, the member keeps its group awake. The first
+ * check blocks until the group has woken.
  *
  * <p>The permission is never revoked, because other members may already have relied on it.
  */
@@ -77,7 +81,9 @@ final class SleepPermission {
   }
 
   /**
-   * Waits until at least half of the lease remains, which is enough to last until the next renewal. Gives up after one lease duration, because by then even a leader that had stayed awake would have lost its lease.
+   * Waits until at least half of the lease remains, which is enough to last until the next renewal.
+   * Gives up after one lease duration, because by then even a leader that had stayed awake would
+   * have lost its lease.
    */
   private long awaitRenewal(Leadership own) {
     long askedNanos = time.monotonicNanos();

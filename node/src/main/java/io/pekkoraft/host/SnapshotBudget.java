@@ -21,7 +21,8 @@ final class SnapshotBudget {
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
-   * The lowest rate that may be configured for use under load. A lower rate would cause long waits, which {@link #hurry} cannot interrupt.
+   * The lowest rate that may be configured for use under load. A lower rate would cause long waits,
+   * which {@link #hurry} cannot interrupt.
    */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
 
@@ -106,13 +107,17 @@ final class SnapshotBudget {
   }
 
   /**
-   * Suspends the limit under load while a member stops. Its snapshot writer needs a thread in order to stop, and the throttled writers of other members may occupy all threads.
+   * Suspends the limit under load while a member stops. Its snapshot writer needs a thread in order
+   * to stop, and the throttled writers of other members may occupy all threads.
    */
   void memberStops() {
     stopping.incrementAndGet();
   }
 
-  /** Ends the suspension by {@link #memberStops}. The two calls must be paired, but may come in either order. */
+  /**
+   * Ends the suspension by {@link #memberStops}. The two calls must be paired, but may come in
+   * either order.
+   */
   void writerEnded() {
     stopping.decrementAndGet();
   }

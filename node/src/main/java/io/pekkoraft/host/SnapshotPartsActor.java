@@ -84,7 +84,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
   /**
-   * The snapshot of each part that arrived while this actor was pausing for a full disk. The parts are rejected only after the pause, because the sender retries a rejected part immediately.
+   * The snapshot of each part that arrived while this actor was pausing for a full disk. The parts
+   * are rejected only after the pause, because the sender retries a rejected part immediately.
    */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
@@ -92,7 +93,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   private Set<Long> needed = Set.of();
 
-  /** The last snapshot that was logged as unreadable, so that each snapshot causes only one warning. */
+  /**
+   * The last snapshot that was logged as unreadable, so that each snapshot causes only one warning.
+   */
   private @Nullable SnapshotDescriptor unreadable;
 
   private @Nullable SnapshotWriter writer;

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the state machine: applies committed entries in order, answers their requests, and writes
  * and restores snapshots. It has its own dispatcher, because the state machine may be slow or block
- * on the disk. {@link StateMachinePort} sends tasks to this actor. The port may also run small tasks directly, but only while this actor has none pending.
+ * on the disk. {@link StateMachinePort} sends tasks to this actor. The port may also run small
+ * tasks directly, but only while this actor has none pending.
  */
 final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
 
@@ -162,7 +163,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   /** The time slice for reads, after which queued commands run. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The threshold for logging a slow read. After the first warning, a read is logged only if it takes over twice as long as the last logged read. */
+  /**
+   * The threshold for logging a slow read. After the first warning, a read is logged only if it
+   * takes over twice as long as the last logged read.
+   */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ActorContext<Command> context;
@@ -172,7 +176,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final ActorRef<NodeCommand> node;
   private final LongSupplier monotonicNanos;
 
-  /** Completes commits of the store. The snapshot writer cannot do that, because a snapshot may occupy it for minutes. */
+  /**
+   * Completes commits of the store. The snapshot writer cannot do that, because a snapshot may
+   * occupy it for minutes.
+   */
   private final BackgroundWorker committer;
 
   private final BackgroundReads slowReads;

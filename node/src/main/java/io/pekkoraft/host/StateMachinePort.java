@@ -139,7 +139,8 @@ final class StateMachinePort {
   }
 
   /**
-   * Returns whether the task may run on the member's thread. The first entry always goes to the actor, because applying it also serializes the initial state.
+   * Returns whether the task may run on the member's thread. The first entry always goes to the
+   * actor, because applying it also serializes the initial state.
    */
   private boolean runsDirectly(StateMachineActor.Command command) {
     return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;

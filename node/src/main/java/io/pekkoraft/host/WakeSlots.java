@@ -3,7 +3,9 @@ package io.pekkoraft.host;
 import java.util.function.IntSupplier;
 
 /**
- * Aligns the rare heartbeats of the sleeping (idle) leaders in a process, by ending long sleeps a little early. The heartbeats then share network frames, and each thread wakes once for many groups.
+ * Aligns the rare heartbeats of the sleeping (idle) leaders in a process, by ending long sleeps a
+ * little early. The heartbeats then share network frames, and each thread wakes once for many
+ * groups.
  *
  * @param members how many members the process has at present
  */

@@ -230,7 +230,8 @@ public final class Applier {
   }
 
   /**
-   * Advances past an entry that the store already includes. The entry is not applied again, so a request that waits for it gets no result.
+   * Advances past an entry that the store already includes. The entry is not applied again, so a
+   * request that waits for it gets no result.
    */
   private void advancePastStored(LogEntry entry, @Nullable ClientRequest request) {
     appliedIndex = entry.index();

@@ -14,7 +14,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs effects while this member is the leader. Each effect is retried until it succeeds. The runner then proposes an entry that records the success, and repeats the proposal until the entry is applied. The leader drives both steps by calling {@link #poll}. Used only by the thread that runs the state machine.
+ * Runs effects while this member is the leader. Each effect is retried until it succeeds. The
+ * runner then proposes an entry that records the success, and repeats the proposal until the entry
+ * is applied. The leader drives both steps by calling {@link #poll}. Used only by the thread that
+ * runs the state machine.
  */
 public final class EffectRunner {
   static final int MOST_AT_ONCE = 64;

@@ -5,7 +5,9 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * Decides which component changes a group's members and chooses its leader. It also decides whether the group may sleep when idle, and whether its starts and elections are staggered with those of other groups.
+ * Decides which component changes a group's members and chooses its leader. It also decides whether
+ * the group may sleep when idle, and whether its starts and elections are staggered with those of
+ * other groups.
  *
  * <p>The settings of the autopilot and of leader spreading apply to a whole process. The policy
  * filters them for each group, so that each decision has one owner and components do not undo each
@@ -25,11 +27,16 @@ public enum GroupPolicy {
   /** A journal partition that all members store. The autopilot manages its members. */
   PARTITION,
 
-  /** A journal partition that only some nodes store. The journal's placement table determines its members. */
+  /**
+   * A journal partition that only some nodes store. The journal's placement table determines its
+   * members.
+   */
   PLACED_PARTITION,
 
   /**
-   * The group that holds the journal's placement table. The autopilot chooses the voters, but removes no member, because a node can give up its partitions only while it is a member of this group.
+   * The group that holds the journal's placement table. The autopilot chooses the voters, but
+   * removes no member, because a node can give up its partitions only while it is a member of this
+   * group.
    */
   PLACEMENT;
 

@@ -42,7 +42,10 @@ final class KeyTable {
 
   private static final int MIN_BUCKETS = 4;
 
-  /** The maximum number of buckets. Beyond it, the buckets grow instead, because rehashing so many rows would stall the state machine. */
+  /**
+   * The maximum number of buckets. Beyond it, the buckets grow instead, because rehashing so many
+   * rows would stall the state machine.
+   */
   private static final int MAX_BUCKETS = 16_384;
 
   private static final int GROWTH = 16;

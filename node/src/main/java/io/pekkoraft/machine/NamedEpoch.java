@@ -6,7 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The latest epoch recorded in the log, from which the ids of effects are derived. The epoch that the member was started with cannot serve that purpose: a recovered group replays entries from the previous epoch, and their effects must keep their ids.
+ * The latest epoch recorded in the log, from which the ids of effects are derived. The epoch that
+ * the member was started with cannot serve that purpose: a recovered group replays entries from the
+ * previous epoch, and their effects must keep their ids.
  *
  * @param epoch 0 if the log has recorded no epoch
  * @param term the term of the entry that recorded the epoch
@@ -15,7 +17,10 @@ record NamedEpoch(long epoch, long term) {
 
   static final NamedEpoch NONE = new NamedEpoch(0, 0);
 
-  /** The multiplier for the term in {@link #origin}. It is odd, so that no two terms of an epoch give the same origin. Part of the stored format. */
+  /**
+   * The multiplier for the term in {@link #origin}. It is odd, so that no two terms of an epoch
+   * give the same origin. Part of the stored format.
+   */
   private static final long TERM_SPREAD = 0x9E3779B97F4A7C15L;
 
   boolean exists() {
@@ -24,7 +29,8 @@ record NamedEpoch(long epoch, long term) {
 
   /**
    * Returns the origin (a part of the id) for effects created in the given term, or 0 if the epoch
-   * of that term is not recorded yet. The origin depends on the term because one index can have two entries: a recovery may commit an old entry that had been overwritten in a later term.
+   * of that term is not recorded yet. The origin depends on the term because one index can have two
+   * entries: a recovery may commit an old entry that had been overwritten in a later term.
    */
   long origin(long entryTerm) {
     boolean isNamed = exists() && entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS;

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * and checks that the commit belongs to this group and this log. Used by the thread of the {@link
  * Applier}.
  *
- * <p>A store that was written before the group was recovered, restored or formed again belongs to another <em>incarnation</em> of the group. It is never overwritten, because it may hold the only copy of some writes.
+ * <p>A store that was written before the group was recovered, restored or formed again belongs to
+ * another <em>incarnation</em> of the group. It is never overwritten, because it may hold the only
+ * copy of some writes.
  */
 final class OwnStore {
   private final DurableState state;
@@ -213,7 +215,10 @@ final class OwnStore {
     return lost;
   }
 
-  /** Moves a damaged store aside, but only if a readable snapshot can replace it, because the store may be the only copy. */
+  /**
+   * Moves a damaged store aside, but only if a readable snapshot can replace it, because the store
+   * may be the only copy.
+   */
   void setAsideIfDamaged(SnapshotDescriptor replacement, SnapshotFileAccess files)
       throws IOException {
     finishBackgroundCommit();

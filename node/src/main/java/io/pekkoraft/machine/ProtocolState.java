@@ -317,7 +317,8 @@ public final class ProtocolState {
   }
 
   /**
-   * Captures the output of {@link #write}, so that any thread can write it later. The idempotency keys are immutable, so they are shared rather than copied.
+   * Captures the output of {@link #write}, so that any thread can write it later. The idempotency
+   * keys are immutable, so they are shared rather than copied.
    */
   SnapshotFileAccess.Content capture() throws IOException {
     ByteArrayOutputStream before = new ByteArrayOutputStream();

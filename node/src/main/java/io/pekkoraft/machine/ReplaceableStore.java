@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A store that detects damage to its files, and that can be replaced by a snapshot.
  *
- * <p>When the store reports damage, its member requests a snapshot from another member. Meanwhile it keeps applying entries, until either a command fails because of the damage or the snapshot is offered. Once the snapshot is on disk, the member moves the damaged store aside and restores the snapshot.
+ * <p>When the store reports damage, its member requests a snapshot from another member. Meanwhile
+ * it keeps applying entries, until either a command fails because of the damage or the snapshot is
+ * offered. Once the snapshot is on disk, the member moves the damaged store aside and restores the
+ * snapshot.
  *
  * <p>A member with a damaged store keeps its identity, because its log and vote are intact.
  */

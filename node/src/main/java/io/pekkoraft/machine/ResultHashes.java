@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Hashes of the results of recent commands, by which members detect that their state machines have
  * diverged.
  *
- * <p>The log is divided into blocks. The cumulative hash of an entry covers the results from the start of the previous block up to that entry. A difference therefore stays visible for at least one block. A member that has restored a snapshot lacks the earlier results, so it has no cumulative hashes for up to two blocks. During that time, members compare the hashes of single results.
+ * <p>The log is divided into blocks. The cumulative hash of an entry covers the results from the
+ * start of the previous block up to that entry. A difference therefore stays visible for at least
+ * one block. A member that has restored a snapshot lacks the earlier results, so it has no
+ * cumulative hashes for up to two blocks. During that time, members compare the hashes of single
+ * results.
  */
 public final class ResultHashes {
   public static final int BLOCK = 1024;

@@ -44,7 +44,9 @@ public final class SessionTable {
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
-   * Extra capacity above {@link #MAX_BYTES} for sessions, which idempotency keys cannot use. A second reserve of this size is kept for the lowest unanswered command of each session. Both reserves take effect once the log has recorded an epoch.
+   * Extra capacity above {@link #MAX_BYTES} for sessions, which idempotency keys cannot use. A
+   * second reserve of this size is kept for the lowest unanswered command of each session. Both
+   * reserves take effect once the log has recorded an epoch.
    */
   static final long RESERVED_BYTES = 8L << 20;
 
@@ -122,7 +124,10 @@ public final class SessionTable {
   /** The part of {@link #bytes} that the results take. */
   private long resultBytes;
 
-  /** Whether a request was refused for lack of space. The flag is not replicated; it only prompts the leader to enable the reserves. */
+  /**
+   * Whether a request was refused for lack of space. The flag is not replicated; it only prompts
+   * the leader to enable the reserves.
+   */
   private boolean hasRefused;
 
   /** Returns whether this instance has rejected a request for lack of space. */
@@ -347,7 +352,9 @@ public final class SessionTable {
   }
 
   /**
-   * Returns whether the answer to a command can be stored. The lowest unanswered command is admitted even if its session is full. A client acknowledges answers in order, so without that command it could never free any space.
+   * Returns whether the answer to a command can be stored. The lowest unanswered command is
+   * admitted even if its session is full. A client acknowledges answers in order, so without that
+   * command it could never free any space.
    */
   private boolean hasRoom(
       Session session, long number, long reserve, @Nullable VaryingResults varying) {

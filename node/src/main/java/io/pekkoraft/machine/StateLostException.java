@@ -3,7 +3,8 @@ package io.pekkoraft.machine;
 import java.io.IOException;
 
 /**
- * The state machine's store is damaged, conflicts with the log, or ends before the log begins. The member needs another member's state.
+ * The state machine's store is damaged, conflicts with the log, or ends before the log begins. The
+ * member needs another member's state.
  */
 public final class StateLostException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -27,7 +27,8 @@ final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
   /**
-   * The largest session table that allows a snapshot to be a list of files. The list embeds the table and is limited to 256 MiB. With a larger table, the snapshot is written as a stream.
+   * The largest session table that allows a snapshot to be a list of files. The list embeds the
+   * table and is limited to 256 MiB. With a larger table, the snapshot is written as a stream.
    */
   private static final long MAX_SESSION_BYTES_IN_LIST = 192L << 20;
 

@@ -52,7 +52,8 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns whether the store's last entry may still be committed. That is impossible once an entry of the current term is committed, because all later entries come from this incarnation.
+   * Returns whether the store's last entry may still be committed. That is impossible once an entry
+   * of the current term is committed, because all later entries come from this incarnation.
    */
   public boolean mayBeProvenLater(NodeState state) {
     long committed = state.commitIndex();

@@ -1,7 +1,10 @@
 package io.pekkoraft.machine;
 
 /**
- * Implemented by a state machine whose members may encode the same result differently, for example because they use a serializer. Replicated decisions must not depend on those bytes or their length. So {@link ResultHashes} compares a digest, and the {@link SessionTable} ignores the sizes of stored results when it admits commands.
+ * Implemented by a state machine whose members may encode the same result differently, for example
+ * because they use a serializer. Replicated decisions must not depend on those bytes or their
+ * length. So {@link ResultHashes} compares a digest, and the {@link SessionTable} ignores the sizes
+ * of stored results when it admits commands.
  */
 public interface VaryingResults {
 

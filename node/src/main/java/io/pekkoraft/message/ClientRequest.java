@@ -54,7 +54,9 @@ public interface ClientRequest {
   }
 
   /**
-   * Returns whether a member of this epoch may serve the request. The method is called just before the request is sent to another process. If the request has no epoch yet, the call binds it to the given one.
+   * Returns whether a member of this epoch may serve the request. The method is called just before
+   * the request is sent to another process. If the request has no epoch yet, the call binds it to
+   * the given one.
    */
   default boolean admitsEpoch(long epoch) {
     return true;
@@ -78,7 +80,9 @@ public interface ClientRequest {
   }
 
   /**
-   * Returns this request as a read, or null if it is not one. This method replaces {@code instanceof} on a hot path, because on JDK 17 it is slow to test one object against several interfaces (JDK-8180450).
+   * Returns this request as a read, or null if it is not one. This method replaces {@code
+   * instanceof} on a hot path, because on JDK 17 it is slow to test one object against several
+   * interfaces (JDK-8180450).
    */
   @InternalApi
   default @Nullable ReadRequest asRead() {

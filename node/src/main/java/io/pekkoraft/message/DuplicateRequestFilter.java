@@ -5,7 +5,8 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Detects duplicates of forwarded requests. The network may deliver a request twice, and this node
- * may have another role the second time. The duplicate must not take effect again. It must not be refused either, because the first copy may have taken effect.
+ * may have another role the second time. The duplicate must not take effect again. It must not be
+ * refused either, because the first copy may have taken effect.
  *
  * <p>Messages are reordered only over short distances, so a sliding window of request numbers for
  * each boot id of a sender is enough. A request below the window is dropped like a duplicate, and

@@ -8,8 +8,8 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A part of the protocol that not every version understands, or that can be switched off. A member
- * lists its features in the header of each message, and its peers use only the listed features when they talk to it. Two
- * upgraded members can therefore use a feature before all others support it.
+ * lists its features in the header of each message, and its peers use only the listed features when
+ * they talk to it. Two upgraded members can therefore use a feature before all others support it.
  */
 @InternalApi
 public enum Feature {
@@ -18,7 +18,10 @@ public enum Feature {
   /** {@link PeerMessage.AboutSnapshots}. */
   FETCHED_SNAPSHOTS(1),
 
-  /** The log entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and the snapshots taken after it. */
+  /**
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and the snapshots taken
+   * after it.
+   */
   EPOCHS(2),
 
   /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
@@ -30,7 +33,10 @@ public enum Feature {
   /** {@link PeerMessage.Heartbeat#results} holds individual hashes instead of chained ones. */
   SINGLE_RESULTS(5),
 
-  /** The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the snapshots taken after it. */
+  /**
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the snapshots taken
+   * after it.
+   */
   KEY_LIMIT(6);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */

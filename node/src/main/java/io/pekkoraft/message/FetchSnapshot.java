@@ -6,7 +6,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells a follower to fetch a snapshot, because the leader has compacted the entries that the follower needs. Unlike a heartbeat, this message does not reset the follower's election timer.
+ * Tells a follower to fetch a snapshot, because the leader has compacted the entries that the
+ * follower needs. Unlike a heartbeat, this message does not reset the follower's election timer.
  *
  * @param last the position that the snapshot must cover; the leader's log starts after it
  * @param from the members to ask, in order of preference; at most {@link #MAX_SOURCES}
@@ -17,7 +18,10 @@ public record FetchSnapshot(long term, LogPosition last, List<Source> from)
   /** The maximum number of members in a group. */
   public static final int MAX_SOURCES = 255;
 
-  /** A member that has a snapshot. Its incarnation is included because the receiver may not know this member yet. */
+  /**
+   * A member that has a snapshot. Its incarnation is included because the receiver may not know
+   * this member yet.
+   */
   public record Source(NodeId member, long incarnation) {}
 
   public FetchSnapshot {

@@ -3,7 +3,8 @@ package io.pekkoraft.message;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The size and limit of the table of idempotency keys. Both are the same on all members at the same log index.
+ * The size and limit of the table of idempotency keys. Both are the same on all members at the same
+ * log index.
  *
  * @param usedBytes the bytes that count towards the limit; 0 if there are no keys
  * @param limitBytes the size at which new keys are refused
@@ -16,7 +17,10 @@ public record KeyRoom(long usedBytes, long limitBytes, boolean isNamed) {
 
   public static final long LOWEST_LIMIT_BYTES = 1L << 20;
 
-  /** The highest allowed limit. The table must fit into one array, because it is passed to a {@code DurableState} in that form. */
+  /**
+   * The highest allowed limit. The table must fit into one array, because it is passed to a {@code
+   * DurableState} in that form.
+   */
   public static final long HIGHEST_LIMIT_BYTES = 1L << 30;
 
   /** The setting for the limit. The leader writes its own value into the log. */

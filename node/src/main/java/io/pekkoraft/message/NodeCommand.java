@@ -36,7 +36,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onConnectionClosed(ConnectionClosed closed);
 
-    /** Called only in a group that may sleep. Visitors for such a group must override this method. */
+    /**
+     * Called only in a group that may sleep. Visitors for such a group must override this method.
+     */
     default R onContactChanged(ContactChanged changed) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + changed);
     }
@@ -139,7 +141,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A peer's process has become reachable or unreachable. This message wakes a sleeping member, and has no other effect.
+   * A peer's process has become reachable or unreachable. This message wakes a sleeping member, and
+   * has no other effect.
    */
   record ContactChanged() implements NodeCommand {
     @Override
@@ -252,7 +255,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Begins or ends a hold, during which a leader appends no commands. Commands wait until all holds have ended, so the caller must end its hold soon.
+   * Begins or ends a hold, during which a leader appends no commands. Commands wait until all holds
+   * have ended, so the caller must end its hold soon.
    *
    * @param lastIndex receives the leader's last index, or 0 if the member does not lead
    */
@@ -273,7 +277,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param effectIndex the index of the latest entry with a pending effect, or 0 if there is none
    * @param version the version of the state machine that is active at {@code index}
    * @param results one result hash for each of the latest entries; empty after a restore
-   * @param heldIndex the last index in the state machine's own store if that is greater than {@code index}, and otherwise 0. That entry is committed, even if this member's commit index is lower
+   * @param heldIndex the last index in the state machine's own store if that is greater than {@code
+   *     index}, and otherwise 0. That entry is committed, even if this member's commit index is
+   *     lower
    * @param heldHash the chain hash of the entry at {@code heldIndex}
    * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
    * @param needsEpoch whether the state needs the current epoch to be recorded in the log
@@ -422,7 +428,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param withState whether the snapshot must be a file, even if the state is in a durable store
    *     of its own
-   * @param unreadable a snapshot from an earlier request whose file turned out to be damaged or missing, or null
+   * @param unreadable a snapshot from an earlier request whose file turned out to be damaged or
+   *     missing, or null
    * @param patienceNanos how long the writing may be throttled in favour of client requests
    * @param taken receives the snapshot when it is durable
    * @param refused receives the reason why there is no snapshot

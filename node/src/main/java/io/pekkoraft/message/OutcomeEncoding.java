@@ -9,7 +9,9 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Encodes the results of reads and membership changes as an {@link Outcome}. This is needed because {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers are released APIs that accept only that type.
+ * Encodes the results of reads and membership changes as an {@link Outcome}. This is needed because
+ * {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers are released APIs
+ * that accept only that type.
  *
  * <p>The wire format has no field for the kind of a membership refusal, so the kind is the first
  * word of the reason. Only this class parses that word. Members of earlier releases use the same

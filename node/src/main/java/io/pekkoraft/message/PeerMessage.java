@@ -46,7 +46,8 @@ public sealed interface PeerMessage extends Carried {
   /**
    * Returns true if the receiver accepts the message only from a member. That applies to replies,
    * orders, commands and everything that a leader sends. A vote request is instead judged by term,
-   * log and leader stickiness. If the receiver may not know yet that the sender is a member, the sender first sends an {@link Introduction}.
+   * log and leader stickiness. If the receiver may not know yet that the sender is a member, the
+   * sender first sends an {@link Introduction}.
    */
   default boolean isOfMembersOnly() {
     return true;
@@ -104,7 +105,9 @@ public sealed interface PeerMessage extends Carried {
 
     R onNamesakes(AboutNamesakes message);
 
-    /** Called only in a group that may sleep. Visitors for such a group must override this method. */
+    /**
+     * Called only in a group that may sleep. Visitors for such a group must override this method.
+     */
     default R onSleep(AboutSleep message) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
     }
@@ -284,7 +287,8 @@ public sealed interface PeerMessage extends Carried {
    * @param results a hash of the leader's result for each entry. It is sent to a follower whose
    *     results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after either
    *     member has restored a snapshot, when their overall hashes cannot be compared
-   * @param durableIndex the last index on the leader's disk. Followers remember it, so that they notice if the leader later restarts on an older copy of its disk
+   * @param durableIndex the last index on the leader's disk. Followers remember it, so that they
+   *     notice if the leader later restarts on an older copy of its disk
    * @param sharedIndex the index up to which all members have the committed log; 0 if that is
    *     unknown, or if the state is so small that no log is kept for absent members
    */
@@ -386,7 +390,8 @@ public sealed interface PeerMessage extends Carried {
    * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
    *     it promises nothing
    * @param appliedIndex the last entry that the follower has applied
-   * @param awaitsStateAt the minimum index of the snapshot that the follower's state machine needs, or 0 if it needs none
+   * @param awaitsStateAt the minimum index of the snapshot that the follower's state machine needs,
+   *     or 0 if it needs none
    * @param snapshotIndex the last entry in the follower's newest snapshot, or in its state
    *     machine's durable store
    * @param ownNanos the send time on the follower's clock
@@ -788,7 +793,8 @@ public sealed interface PeerMessage extends Carried {
     }
 
     /**
-     * Returns false, so that these messages need not be addressed to a boot id. The two members may never have talked before, because the leader chooses the source of a snapshot.
+     * Returns false, so that these messages need not be addressed to a boot id. The two members may
+     * never have talked before, because the leader chooses the source of a snapshot.
      */
     @Override
     default boolean answers() {
@@ -797,8 +803,8 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages for putting an idle group to sleep, for waking it, and for a leader's resignation. The cases
-   * are internal, and a later release may have more.
+   * The messages for putting an idle group to sleep, for waking it, and for a leader's resignation.
+   * The cases are internal, and a later release may have more.
    */
   sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, Resignation {
     @Override
@@ -933,7 +939,9 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Lists the boot ids under which the sender has recently heard from {@code member}. If there are several, every receiver forwards the list to that member, because different receivers may reach different processes.
+   * Lists the boot ids under which the sender has recently heard from {@code member}. If there are
+   * several, every receiver forwards the list to that member, because different receivers may reach
+   * different processes.
    *
    * @param term the sender's term, for information only
    * @param lives at most {@link #MAX_LIVES} boot ids

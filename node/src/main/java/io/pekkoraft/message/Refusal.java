@@ -8,7 +8,10 @@ import org.apache.pekko.annotation.InternalApi;
  * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}, and
  * never by sending another request.
  *
- * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, which cannot get new subtypes. If two causes share a subtype, a fixed phrase in the reason distinguishes them. Only this class writes and parses the phrases. Members of earlier releases send the same phrases, so the phrases must never change.
+ * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, which cannot
+ * get new subtypes. If two causes share a subtype, a fixed phrase in the reason distinguishes them.
+ * Only this class writes and parses the phrases. Members of earlier releases send the same phrases,
+ * so the phrases must never change.
  */
 @InternalApi
 public enum Refusal {
@@ -50,7 +53,10 @@ public enum Refusal {
   public static final Outcome.Rejected CLIENT_CLOSED = new Outcome.Rejected(WAS_CLOSED);
   public static final Outcome.NoLeader CLIENT_ENDED = new Outcome.NoLeader("this client has ended");
 
-  /** The outcome when a session's client was closed. It is not {@code Rejected}, because the application would then try in vain to open a new session. */
+  /**
+   * The outcome when a session's client was closed. It is not {@code Rejected}, because the
+   * application would then try in vain to open a new session.
+   */
   public static final Outcome.NoLeader CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
 
   /** {@code Overloaded} has no reason field, so the extra nanosecond identifies this cause. */

@@ -3,7 +3,10 @@ package io.pekkoraft.message;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Ends a leadership without a transfer. A leader sends this message to announce that it has resigned, and a follower sends it to ask the leader to resign. Both uses have the same wire format. The type implements {@code AboutSleep} only because the released sealed interface {@link PeerMessage} cannot get new direct subtypes.
+ * Ends a leadership without a transfer. A leader sends this message to announce that it has
+ * resigned, and a follower sends it to ask the leader to resign. Both uses have the same wire
+ * format. The type implements {@code AboutSleep} only because the released sealed interface {@link
+ * PeerMessage} cannot get new direct subtypes.
  *
  * @param term the term of that leadership
  */

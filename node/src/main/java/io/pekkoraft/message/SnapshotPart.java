@@ -6,11 +6,13 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to {@link SnapshotWanted}, which carries a part of a snapshot. The message's term is at least the term in which the snapshot's entries were committed.
+ * The reply to {@link SnapshotWanted}, which carries a part of a snapshot. The message's term is at
+ * least the term in which the snapshot's entries were committed.
  *
  * @param snapshot the snapshot, or null if the sender has none that is recent enough. A descriptor
  *     without state means that the snapshot is still being written
- * @param bytes the part, which is shared and not copied. If the part is empty although the snapshot is not, the sender cannot read the snapshot
+ * @param bytes the part, which is shared and not copied. If the part is empty although the snapshot
+ *     is not, the sender cannot read the snapshot
  * @param checksum CRC-32C of {@code bytes}
  */
 @InternalApi

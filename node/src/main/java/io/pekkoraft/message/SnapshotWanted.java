@@ -5,7 +5,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a member for a part of a snapshot. While the transfer lasts, the receiver also keeps that snapshot and the log entries after it.
+ * Asks a member for a part of a snapshot. While the transfer lasts, the receiver also keeps that
+ * snapshot and the log entries after it.
  *
  * @param index the index that the snapshot must cover
  * @param snapshot the snapshot as its owner describes it, or null for any suitable snapshot

@@ -10,7 +10,8 @@ public enum VoteVerdict {
   GRANT(0),
   /**
    * Refused because of leader stickiness: the voter heard from a leader, or started, less than an
-   * election timeout ago (thesis 4.2.3 and 9.6). A restarted voter also gives this verdict until the candidate has answered its check for a stale disk.
+   * election timeout ago (thesis 4.2.3 and 9.6). A restarted voter also gives this verdict until
+   * the candidate has answered its check for a stale disk.
    */
   HOLD_OFF(1),
   /** Refused because the requested term is over (Raft 5.1). */

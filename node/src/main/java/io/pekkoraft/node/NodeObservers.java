@@ -88,16 +88,22 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Adds observers for all members that are started in {@code system} from now on. The members of the replicated journal and the coordination group may start with the actor system, so they get an observer even if they are already running.
+   * Adds observers for all members that are started in {@code system} from now on. The members of
+   * the replicated journal and the coordination group may start with the actor system, so they get
+   * an observer even if they are already running.
    *
-   * @param observers returns an observer each time a member starts. It is called in the member's actor, or by this method for a member that is already running
+   * @param observers returns an observer each time a member starts. It is called in the member's
+   *     actor, or by this method for a member that is already running
    */
   public static void add(
       ActorSystem<?> system, BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {
     Added.ID.apply(system).add(observers);
   }
 
-  /** Marks a group that may start before the application can add an observer. {@link #add} then also applies to its running member. */
+  /**
+   * Marks a group that may start before the application can add an observer. {@link #add} then also
+   * applies to its running member.
+   */
   @InternalApi
   public static void startsEarly(ActorSystem<?> system, String group) {
     Added.ID.apply(system).startsEarly(group);

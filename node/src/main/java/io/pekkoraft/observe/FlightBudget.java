@@ -2,7 +2,9 @@ package io.pekkoraft.observe;
 
 /**
  * The heap that the flight recorders of a process share. Up to four members keep full records,
- * which take about 3 MiB together. Each time the number of members doubles, the size of each record is halved, down to a minimum. Each member has its own share, because in a common buffer a busy group would evict the lines of the others. Thread-safe.
+ * which take about 3 MiB together. Each time the number of members doubles, the size of each record
+ * is halved, down to a minimum. Each member has its own share, because in a common buffer a busy
+ * group would evict the lines of the others. Thread-safe.
  */
 public final class FlightBudget {
   private static final int FULL_RECORDS = 4;

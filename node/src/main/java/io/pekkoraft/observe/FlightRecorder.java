@@ -31,7 +31,8 @@ public final class FlightRecorder {
   private static final int PEERS = 256;
 
   /**
-   * @param number the sequence number of the line. While {@code read} sorts the lines, it is their age instead: the number of events recorded since
+   * @param number the sequence number of the line. While {@code read} sorts the lines, it is their
+   *     age instead: the number of events recorded since
    */
   private record Kept(int number, Line line) {}
 

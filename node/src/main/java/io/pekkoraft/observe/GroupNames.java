@@ -17,7 +17,10 @@ public final class GroupNames {
     return names.size() <= FEW ? first : first + " and " + (names.size() - FEW) + " more";
   }
 
-  /** Returns whether any pattern matches the group. A pattern is either a name, or a prefix followed by {@code *}. */
+  /**
+   * Returns whether any pattern matches the group. A pattern is either a name, or a prefix followed
+   * by {@code *}.
+   */
   public static boolean matches(List<String> patterns, String group) {
     return patterns.stream()
         .anyMatch(

@@ -204,7 +204,10 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     return set(20, m.index(), m.round(), 0);
   }
 
-  /** Records a resignation as the message that represents it on the wire, so that tools of earlier releases can read the record. */
+  /**
+   * Records a resignation as the message that represents it on the wire, so that tools of earlier
+   * releases can read the record.
+   */
   @Override
   public Boolean onResignation(Resignation m) {
     return read(WireForms.toWire(m));

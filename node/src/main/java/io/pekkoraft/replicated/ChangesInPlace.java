@@ -3,7 +3,9 @@ package io.pekkoraft.replicated;
 import java.util.IdentityHashMap;
 
 /**
- * Detects whether handlers change a part of the state in place. Some differences between the state and its deserialized copy are harmless unless they do. For example, a {@code TreeMap} that is read back as a {@code LinkedHashMap} has the right order until a key is added to it.
+ * Detects whether handlers change a part of the state in place. Some differences between the state
+ * and its deserialized copy are harmless unless they do. For example, a {@code TreeMap} that is
+ * read back as a {@code LinkedHashMap} has the right order until a key is added to it.
  */
 final class ChangesInPlace {
   private record Seen(int content, boolean hasChanged) {}

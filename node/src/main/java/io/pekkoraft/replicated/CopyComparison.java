@@ -28,7 +28,9 @@ import scala.Product;
 
 /**
  * Walks through a state and the copy that its serializer has read back, and describes each
- * difference that a deterministic handler could notice. It reports some differences that {@code equals} ignores, such as a lost iteration order. It ignores some that affect the serialized bytes, such as the order of a {@code HashSet}.
+ * difference that a deterministic handler could notice. It reports some differences that {@code
+ * equals} ignores, such as a lost iteration order. It ignores some that affect the serialized
+ * bytes, such as the order of a {@code HashSet}.
  *
  * <p>The descriptions name fields and classes. They never contain keys or values of the state.
  */

@@ -82,9 +82,13 @@ public final class Handlers<S> {
    * Begins the command handlers of the next version, for a rolling upgrade. The handlers before the
    * first call of this method are version 1.
    *
-   * <p>The group switches to a version when all members support it, and all members switch at the same log entry. Until then, existing commands use their earlier handlers. A new command waits for the switch, and fails if its timeout ends first. A command counts as new if its class gets its first handler in this version, even if an earlier handler matches one of its interfaces.
+   * <p>The group switches to a version when all members support it, and all members switch at the
+   * same log entry. Until then, existing commands use their earlier handlers. A new command waits
+   * for the switch, and fails if its timeout ends first. A command counts as new if its class gets
+   * its first handler in this version, even if an earlier handler matches one of its interfaces.
    *
-   * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A new group starts with the newest version that all its members support.
+   * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
+   * new group starts with the newest version that all its members support.
    *
    * @param next 2 in the first call, 3 in the second, and so on
    * @throws IllegalArgumentException if {@code next} is any other number
@@ -120,7 +124,8 @@ public final class Handlers<S> {
 
   /**
    * Returns the first version with a handler for the command's most specific type, or 0 if it has
-   * no handler. An earlier handler for one of its interfaces does not count, because members of that version may lack the command's class.
+   * no handler. An earlier handler for one of its interfaces does not count, because members of
+   * that version may lack the command's class.
    */
   int versionNeededBy(Object command) {
     Entry<S, ?> found = null;

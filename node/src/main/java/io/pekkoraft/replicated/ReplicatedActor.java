@@ -37,9 +37,10 @@ import org.apache.pekko.annotation.DoNotInherit;
  * handle}. An error is always a {@link RaftRequestException}. Give the ask a longer timeout,
  * because a timeout of the ask does not tell whether the command may be done.
  *
- * <p>The actor accepts requests only from its own process, because a remote message could be lost. In a process without a member, spawn the actor with the handle from
- * {@code PekkoRaft.connect}. When the member stops or the handle is closed, the actor keeps running
- * and answers with errors. Stopping the actor does not close the handle.
+ * <p>The actor accepts requests only from its own process, because a remote message could be lost.
+ * In a process without a member, spawn the actor with the handle from {@code PekkoRaft.connect}.
+ * When the member stops or the handle is closed, the actor keeps running and answers with errors.
+ * Stopping the actor does not close the handle.
  */
 @StableApi
 @DoNotInherit

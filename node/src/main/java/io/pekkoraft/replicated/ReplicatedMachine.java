@@ -39,7 +39,10 @@ final class ReplicatedMachine<S>
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
 
-  /** Above this size, the table of idempotency keys is written in the background, so that a snapshot does not delay commands. */
+  /**
+   * Above this size, the table of idempotency keys is written in the background, so that a snapshot
+   * does not delay commands.
+   */
   private static final long MANY_KEYS_BYTES = 4L << 20;
 
   private static final int SNAPSHOT_FORMAT = 0xE1;
@@ -66,7 +69,10 @@ final class ReplicatedMachine<S>
 
   private boolean hasManyKeys;
 
-  /** Whether the state was restored from a snapshot. It may then differ subtly from a state that was built by replaying the log. */
+  /**
+   * Whether the state was restored from a snapshot. It may then differ subtly from a state that was
+   * built by replaying the log.
+   */
   private boolean isRestored;
 
   ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
@@ -263,7 +269,9 @@ final class ReplicatedMachine<S>
   }
 
   /**
-   * Returns whether the exception is a deliberate refusal. Any other exception may be thrown after the handler has changed the state in place. Such a change is not undone, because that would need a copy of the state before each command.
+   * Returns whether the exception is a deliberate refusal. Any other exception may be thrown after
+   * the handler has changed the state in place. Such a change is not undone, because that would
+   * need a copy of the state before each command.
    */
   private static boolean isRefusal(Exception thrown) {
     return thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;

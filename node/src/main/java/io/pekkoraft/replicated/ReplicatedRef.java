@@ -47,7 +47,10 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    * fails says nothing about earlier calls, so repeat it with the same key.
    *
    * <p>A call with a known key but different serialized bytes is not applied, and fails with an
-   * unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of} have a different order in each JVM. A repeated call also fails with an unknown outcome if the member had no room to store the first reply. A member keeps up to {@code pekko-raft.idempotency-table-bytes} of replies.
+   * unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code
+   * Map.of} have a different order in each JVM. A repeated call also fails with an unknown outcome
+   * if the member had no room to store the first reply. A member keeps up to {@code
+   * pekko-raft.idempotency-table-bytes} of replies.
    *
    * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key

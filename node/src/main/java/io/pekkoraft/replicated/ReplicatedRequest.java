@@ -25,7 +25,8 @@ import org.apache.pekko.pattern.StatusReply;
  * bank.tell(ReplicatedRequest.command(new Deposit("ann", 5), replyTo));
  * }</pre>
  *
- * <p>A request cannot be sent to another process, but {@code replyTo} may be a remote actor. As with any message, the command or query must not be changed after it was sent.
+ * <p>A request cannot be sent to another process, but {@code replyTo} may be a remote actor. As
+ * with any message, the command or query must not be changed after it was sent.
  *
  * @param <S> the type of the state
  */

@@ -9,9 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes the state, reads it back, and records how the copy differs. Every snapshot goes through this check, so a difference is reported before any member can restore that snapshot. The empty state needs no check, because all members begin with a copy of it.
+ * Serializes the state, reads it back, and records how the copy differs. Every snapshot goes
+ * through this check, so a difference is reported before any member can restore that snapshot. The
+ * empty state needs no check, because all members begin with a copy of it.
  *
- * <p>A difference is only reported, because the handlers may not depend on it. Stopping the member would stop all members at once, and refusing the snapshot would let their logs fill up.
+ * <p>A difference is only reported, because the handlers may not depend on it. Stopping the member
+ * would stop all members at once, and refusing the snapshot would let their logs fill up.
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);

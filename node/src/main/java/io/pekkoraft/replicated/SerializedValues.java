@@ -106,7 +106,10 @@ final class SerializedValues {
     return length > COMPRESSED_ABOVE || magic >>> 8 == GZIP_MAGIC || magic == LZ4_MAGIC;
   }
 
-  /** Throws if a final class has no serializer. Other types are not checked, because their subclasses may have serializers. */
+  /**
+   * Throws if a final class has no serializer. Other types are not checked, because their
+   * subclasses may have serializers.
+   */
   void requireSerializer(String role, Class<?> type) {
     if (Modifier.isFinal(type.getModifiers()) && !isBound(type)) {
       throw new IllegalArgumentException(unbound(role, type));

@@ -7,7 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Makes the replicated states of a test's actor system check their serializer at each command.
  *
- * <p>The state is compared with its deserialized copy. This reveals a lost field even if no command of the test depends on that field.
+ * <p>The state is compared with its deserialized copy. This reveals a lost field even if no command
+ * of the test depends on that field.
  */
 @InternalApi
 public final class StrictStates extends Setup {

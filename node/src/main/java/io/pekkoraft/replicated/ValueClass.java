@@ -95,7 +95,10 @@ record ValueClass(
     }
   }
 
-  /** Returns a hash of the object's own fields or elements. Changes inside the objects that they refer to do not affect it. */
+  /**
+   * Returns a hash of the object's own fields or elements. Changes inside the objects that they
+   * refer to do not affect it.
+   */
   static int shallowHash(Object value) {
     List<@Nullable Object> parts = new ArrayList<>();
     if (value instanceof Map<?, ?> map) {

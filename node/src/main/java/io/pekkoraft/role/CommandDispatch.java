@@ -34,7 +34,10 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  /** Does nothing. The only purpose of this message is to wake the member, and {@link Sleeping} has already done that. */
+  /**
+   * Does nothing. The only purpose of this message is to wake the member, and {@link Sleeping} has
+   * already done that.
+   */
   @Override
   public Role onContactChanged(NodeCommand.ContactChanged changed) {
     return role;
@@ -105,7 +108,8 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   }
 
   /**
-   * Fails the member only if the error is fatal, because a member can still vote and replicate without its state machine.
+   * Fails the member only if the error is fatal, because a member can still vote and replicate
+   * without its state machine.
    */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {

@@ -11,7 +11,8 @@ import org.apache.pekko.annotation.InternalApi;
  * A member that no longer acknowledges, votes or leads. The cause is a storage failure, a fatal
  * error in the process, or a violated invariant.
  *
- * <p>Entered from any role. This role ends only with a restart, at which the member reads and verifies its stored log again.
+ * <p>Entered from any role. This role ends only with a restart, at which the member reads and
+ * verifies its stored log again.
  */
 @InternalApi
 public final class Failed extends Role {

@@ -287,7 +287,8 @@ public final class Follower extends Role {
   }
 
   /**
-   * Wakes the leader, in case it is asleep and its {@code Sleep} message was lost. A pre-vote request would wake it too.
+   * Wakes the leader, in case it is asleep and its {@code Sleep} message was lost. A pre-vote
+   * request would wake it too.
    */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());

@@ -110,7 +110,8 @@ public final class Leader extends Role {
   }
 
   /**
-   * Returns whether this leader of a new group is holding back the first commands until a newer state machine version is active.
+   * Returns whether this leader of a new group is holding back the first commands until a newer
+   * state machine version is active.
    */
   public boolean awaitsVersion() {
     return parts.first.mustWait();
@@ -330,7 +331,8 @@ public final class Leader extends Role {
   }
 
   /**
-   * Handles a follower's complaint that this leader's messages are late. The leader steps down unless its lease is valid, because a valid lease shows that its links are fast enough again.
+   * Handles a follower's complaint that this leader's messages are late. The leader steps down
+   * unless its lease is valid, because a valid lease shows that its links are fast enough again.
    */
   Role onAskedToResign(NodeId by) {
     return leadership.holds()
@@ -383,7 +385,9 @@ public final class Leader extends Role {
   // --- other candidates and leaders
 
   /**
-   * A leader refuses all votes until it steps down (thesis 4.2.3), even if it has heard no follower recently. After a pause of its process, their replies may simply be queued behind the vote request.
+   * A leader refuses all votes until it steps down (thesis 4.2.3), even if it has heard no follower
+   * recently. After a pause of its process, their replies may simply be queued behind the vote
+   * request.
    */
   @Override
   boolean permitsVoteFor(NodeId asker, long nowNanos) {

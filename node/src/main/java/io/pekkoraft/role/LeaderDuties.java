@@ -57,7 +57,8 @@ final class LeaderDuties {
   }
 
   /**
-   * Proposes the upgrade of a new group's state machine version. This also runs between heartbeats, because the group's first commands wait for the upgrade.
+   * Proposes the upgrade of a new group's state machine version. This also runs between heartbeats,
+   * because the group's first commands wait for the upgrade.
    */
   void prepareNewGroup() {
     if (parts.first.arePending()) {
@@ -103,7 +104,8 @@ final class LeaderDuties {
   }
 
   /**
-   * Chooses which of two processes with the same id must stop. A new leader first waits long enough to learn whether an earlier leader has already chosen.
+   * Chooses which of two processes with the same id must stop. A new leader first waits long enough
+   * to learn whether an earlier leader has already chosen.
    */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Decides when a {@link Leader} puts its group to sleep, and for how long. It does so only when no
- * member needs heartbeats, and the transport would report the crash of any member's process.
- * See {@link Sleeping}.
+ * member needs heartbeats, and the transport would report the crash of any member's process. See
+ * {@link Sleeping}.
  */
 final class LeaderSleep {
   private final NodeContext node;
@@ -39,7 +39,8 @@ final class LeaderSleep {
   }
 
   /**
-   * Called when a heartbeat is due. If the group is idle, this method puts it to sleep, and no heartbeat is sent.
+   * Called when a heartbeat is due. If the group is idle, this method puts it to sleep, and no
+   * heartbeat is sent.
    *
    * @return for how long the leader sleeps; 0 if it stays awake
    */

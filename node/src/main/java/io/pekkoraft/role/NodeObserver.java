@@ -28,7 +28,8 @@ public interface NodeObserver {
   default void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {}
 
   /**
-   * Called when the member learns of a leader. It is called again if the member starts a pre-vote and then hears from the same leader.
+   * Called when the member learns of a leader. It is called again if the member starts a pre-vote
+   * and then hears from the same leader.
    */
   default void leaderKnown(NodeId leader, long term) {}
 
@@ -62,12 +63,14 @@ public interface NodeObserver {
   default void snapshotMoved(SnapshotWay way, long bytes, long nanos) {}
 
   /**
-   * Called when this member begins to fetch a snapshot from another member, or resumes the fetch after a restart.
+   * Called when this member begins to fetch a snapshot from another member, or resumes the fetch
+   * after a restart.
    */
   default void fetches(SnapshotDescriptor snapshot, NodeId from) {}
 
   /**
-   * Called when this member {@link #fetches} a snapshot and already has {@code storedBytes} of it on disk from an earlier attempt.
+   * Called when this member {@link #fetches} a snapshot and already has {@code storedBytes} of it
+   * on disk from an earlier attempt.
    */
   default void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {}
 
@@ -90,8 +93,8 @@ public interface NodeObserver {
   default void autopilot(AutopilotRule.Decision decision) {}
 
   /**
-   * Reports a protocol violation by a member, or a failure to write a snapshot. The
-   * member continues, unless it also calls {@link #failed}.
+   * Reports a protocol violation by a member, or a failure to write a snapshot. The member
+   * continues, unless it also calls {@link #failed}.
    */
   default void alarm(String what) {}
 
@@ -112,7 +115,8 @@ public interface NodeObserver {
   /**
    * Called right after the member has fallen asleep.
    *
-   * @param absent the members to which the leader or this member has no connection; usually none. This member may not wake when they stop or return
+   * @param absent the members to which the leader or this member has no connection; usually none.
+   *     This member may not wake when they stop or return
    */
   default void fellAsleep(List<NodeId> absent) {}
 

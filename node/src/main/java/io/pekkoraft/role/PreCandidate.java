@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are
  * ignored, so a stale grant cannot start an election against a live leader.
  *
- * <p>In a process that runs many elections at once, two members often start a pre-vote at the same time. The member with the greater id then abandons its round, but only once.
+ * <p>In a process that runs many elections at once, two members often start a pre-vote at the same
+ * time. The member with the greater id then abandons its round, but only once.
  *
  * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link
  * Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader

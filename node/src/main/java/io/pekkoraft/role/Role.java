@@ -324,8 +324,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Handles a timeout within an election round, which can last several timeouts (see {@code ElectionRounds}). Returns false if the round is over. Otherwise resends the request to
-   * peers that have not replied, because it may have been lost or they may have restarted.
+   * Handles a timeout within an election round, which can last several timeouts (see {@code
+   * ElectionRounds}). Returns false if the round is over. Otherwise resends the request to peers
+   * that have not replied, because it may have been lost or they may have restarted.
    *
    * @param request null if this round sends no requests
    */

@@ -75,7 +75,9 @@ final class Sleeping {
   }
 
   /**
-   * Returns whether the command is a heartbeat reply that was in flight when the leader fell asleep. Such replies are normal on slow links. They need not wake the leader, because their senders will still receive the request to sleep.
+   * Returns whether the command is a heartbeat reply that was in flight when the leader fell
+   * asleep. Such replies are normal on slow links. They need not wake the leader, because their
+   * senders will still receive the request to sleep.
    */
   private boolean isLateReply(NodeCommand command) {
     return command instanceof Envelope envelope

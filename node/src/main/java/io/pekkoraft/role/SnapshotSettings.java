@@ -6,8 +6,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings for periodic snapshots, and for how many snapshots and how much log a member keeps. A member also takes a snapshot whenever its log reaches the size limit.
- * {@code reference.conf} explains each value under {@code pekko-raft.snapshots}.
+ * The settings for periodic snapshots, and for how many snapshots and how much log a member keeps.
+ * A member also takes a snapshot whenever its log reaches the size limit. {@code reference.conf}
+ * explains each value under {@code pekko-raft.snapshots}.
  *
  * @param everyEntries the number of entries after which a snapshot is taken, or null for never
  * @param every the time after which a snapshot is taken if anything was applied, or null for never

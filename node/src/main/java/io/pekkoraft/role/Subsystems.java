@@ -124,7 +124,8 @@ public final class Subsystems {
   }
 
   /**
-   * Returns whether a check of the state machine's health is pending. The member must stay awake until that check has run.
+   * Returns whether a check of the state machine's health is pending. The member must stay awake
+   * until that check has run.
    */
   boolean awaitsStateCheck() {
     return ports.awaitsStateCheck() || compaction.budget().isUnwritable();

@@ -9,9 +9,9 @@
  * io.pekkoraft.role.context.NodePorts}. So the same code runs in production and on virtual time in
  * simulations.
  *
- * <p>Each subpackage depends only on those after it in this list: {@code membership}, {@code
- * read}, {@code leadership}, {@code replication}, {@code snapshot}, {@code apply}, {@code request},
- * {@code identity}, {@code context}.
+ * <p>Each subpackage depends only on those after it in this list: {@code membership}, {@code read},
+ * {@code leadership}, {@code replication}, {@code snapshot}, {@code apply}, {@code request}, {@code
+ * identity}, {@code context}.
  */
 @NullMarked
 package io.pekkoraft.role;

@@ -59,7 +59,9 @@ public final class ApplyRule {
   }
 
   /**
-   * Returns the highest index up to {@code through} at which a batch may end. A batch must not end between a command that has not been tried yet and the entry that skips it. The two must reach the state machine together, so that no snapshot is taken between them.
+   * Returns the highest index up to {@code through} at which a batch may end. A batch must not end
+   * between a command that has not been tried yet and the entry that skips it. The two must reach
+   * the state machine together, so that no snapshot is taken between them.
    */
   public static long endOfBatch(List<LogEntry> skips, long through, long tried) {
     long end = through;

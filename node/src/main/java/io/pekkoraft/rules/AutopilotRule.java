@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Decides which automatic change a leader makes next. Replacing or removing a lost member takes
  * priority over transferring the leadership to a preferred member.
  *
- * <p>A replaced voter is demoted to a learner rather than removed. If it returns, it can replace the next lost voter without the help of an operator.
+ * <p>A replaced voter is demoted to a learner rather than removed. If it returns, it can replace
+ * the next lost voter without the help of an operator.
  *
- * <p>A preferred member gets the leadership only by a transfer. Favouring it in elections would delay them whenever that member is down.
+ * <p>A preferred member gets the leadership only by a transfer. Favouring it in elections would
+ * delay them whenever that member is down.
  */
 @InternalApi
 public final class AutopilotRule {
@@ -90,7 +92,10 @@ public final class AutopilotRule {
   }
 
   /**
-   * Returns whether a voter that has lost its data is readmitted directly as a voter. If not, it rejoins like a new member, and becomes a standby if there are enough voters. It keeps its vote if automatic replacement is off. It also keeps its vote if the group has more voters than configured, because the group would otherwise shrink.
+   * Returns whether a voter that has lost its data is readmitted directly as a voter. If not, it
+   * rejoins like a new member, and becomes a standby if there are enough voters. It keeps its vote
+   * if automatic replacement is off. It also keeps its vote if the group has more voters than
+   * configured, because the group would otherwise shrink.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)

@@ -41,7 +41,9 @@ public final class EpochRule {
   /**
    * Returns whether the client uses the other epoch from now on.
    *
-   * @param keepsFormation true if the client must not switch to another formation. That applies while its current epoch has a leader. For the journal, it applies permanently once a leader has been seen
+   * @param keepsFormation true if the client must not switch to another formation. That applies
+   *     while its current epoch has a leader. For the journal, it applies permanently once a leader
+   *     has been seen
    */
   public static boolean follows(Relation other, boolean otherHasLeader, boolean keepsFormation) {
     return switch (other) {

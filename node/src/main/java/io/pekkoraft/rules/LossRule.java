@@ -11,7 +11,10 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides whether a member's disk lacks data that the member has acknowledged earlier, as happens with an old copy of the data directory. The disk and the acknowledgement are each described by a term and an index, and the terms are compared first. A shorter log in a later term is no loss, because a later leader may have truncated the acknowledged entries.
+ * Decides whether a member's disk lacks data that the member has acknowledged earlier, as happens
+ * with an old copy of the data directory. The disk and the acknowledgement are each described by a
+ * term and an index, and the terms are compared first. A shorter log in a later term is no loss,
+ * because a later leader may have truncated the acknowledged entries.
  */
 @InternalApi
 public final class LossRule {
@@ -53,7 +56,10 @@ public final class LossRule {
         | (bootId & ((1L << BOOT_ID_BITS) - 1));
   }
 
-  /** Returns whether the first start is later than the other. Only the counts are compared, so two starts from copies of one disk are unordered. */
+  /**
+   * Returns whether the first start is later than the other. Only the counts are compared, so two
+   * starts from copies of one disk are unordered.
+   */
   public static boolean isLater(long start, long other) {
     return (start >>> BOOT_ID_BITS) > (other >>> BOOT_ID_BITS);
   }

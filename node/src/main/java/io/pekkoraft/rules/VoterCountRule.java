@@ -15,11 +15,16 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adjusts the number of voters towards {@link AutopilotSettings#voters}, one member at a time. If there are too few voters, a standby (a learner that may be promoted) becomes a voter. If there are too many and {@link AutopilotSettings#demoteExtraVoters} is set, a voter becomes a standby.
+ * Adjusts the number of voters towards {@link AutopilotSettings#voters}, one member at a time. If
+ * there are too few voters, a standby (a learner that may be promoted) becomes a voter. If there
+ * are too many and {@link AutopilotSettings#demoteExtraVoters} is set, a voter becomes a standby.
  *
- * <p>The rule acts only after the number has been wrong for {@link AutopilotSettings#replaceAfter}. The number is briefly wrong whenever a member is readmitted or replaced, and those changes correct it without help.
+ * <p>The rule acts only after the number has been wrong for {@link AutopilotSettings#replaceAfter}.
+ * The number is briefly wrong whenever a member is readmitted or replaced, and those changes
+ * correct it without help.
  *
- * <p>Demotion is off by default, because it would shrink a group of five voters that still has the default setting of three.
+ * <p>Demotion is off by default, because it would shrink a group of five voters that still has the
+ * default setting of three.
  */
 @InternalApi
 public final class VoterCountRule {
@@ -67,7 +72,10 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the standby that has been stable for longest. A witness is not promoted while any other kind of standby exists. That holds even if the other standby is not ready yet, because it may be a former voter that is catching up after losing its disk. A standby is ignored once it has been silent for {@code after}.
+   * Returns the standby that has been stable for longest. A witness is not promoted while any other
+   * kind of standby exists. That holds even if the other standby is not ready yet, because it may
+   * be a former voter that is catching up after losing its disk. A standby is ignored once it has
+   * been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,

@@ -38,13 +38,19 @@ import org.slf4j.event.Level;
 public final class LeaderSpreader implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
 
-  /** How long to wait for a transfer's outcome. It matters only if the member stops before it answers, since transfers end within an election timeout. */
+  /**
+   * How long to wait for a transfer's outcome. It matters only if the member stops before it
+   * answers, since transfers end within an election timeout.
+   */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
   /** The limit of the exponential backoff after failed transfers to a process. */
   private static final int MAX_DOUBLINGS = 6;
 
-  /** The speculative transfers ("guesses", see {@link SpreadRule}) may be repeated after this many {@code steady-for} periods without a leader change. */
+  /**
+   * The speculative transfers ("guesses", see {@link SpreadRule}) may be repeated after this many
+   * {@code steady-for} periods without a leader change.
+   */
   private static final int RESTING_PERIODS = 6;
 
   private static final ExtensionId<LeaderSpreader> ID =
@@ -148,7 +154,10 @@ public final class LeaderSpreader implements Extension {
     }
   }
 
-  /** Drops old handovers. A process that has kept every leadership it received gets its failure count reset. */
+  /**
+   * Drops old handovers. A process that has kept every leadership it received gets its failure
+   * count reset.
+   */
   private void forgetOldHandovers(long now) {
     while (!recent.isEmpty()
         && now - recent.element().atNanos() >= settings.steadyFor().toNanos()) {
@@ -166,7 +175,8 @@ public final class LeaderSpreader implements Extension {
     pause(target, length);
     log(
         group,
-        "%s %s, so it gets no transfer for %s".formatted(target, why, StatusTexts.duration(length)));
+        "%s %s, so it gets no transfer for %s"
+            .formatted(target, why, StatusTexts.duration(length)));
   }
 
   private void pause(NodeId target, Duration length) {
@@ -207,7 +217,10 @@ public final class LeaderSpreader implements Extension {
     return move.isPresent();
   }
 
-  /** Begins a transfer. The list of suitable successors may be seconds old, so the target is checked again. */
+  /**
+   * Begins a transfer. The list of suitable successors may be seconds old, so the target is checked
+   * again.
+   */
   private void begin(Pool pool, SpreadRule.Move move) {
     SpreadMember member = Objects.requireNonNull(pool.members.get(move.group()));
     NodeId to = move.target().node();
@@ -232,7 +245,10 @@ public final class LeaderSpreader implements Extension {
             .thenAccept(result -> ended(pool, move, result));
   }
 
-  /** Handles a transfer's outcome. Backs off after an aborted transfer, because each attempt delays requests. */
+  /**
+   * Handles a transfer's outcome. Backs off after an aborted transfer, because each attempt delays
+   * requests.
+   */
   private synchronized void ended(Pool pool, SpreadRule.Move move, TransferOutcome outcome) {
     isTransferring = false;
     NodeId to = move.target().node();

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which leadership a process hands to which other process. The rule uses only the groups that the process hosts. It therefore needs no coordinator and no messages, but it cannot compare the total loads of two processes. There are two kinds of move:
+ * Decides which leadership a process hands to which other process. The rule uses only the groups
+ * that the process hosts. It therefore needs no coordinator and no messages, but it cannot compare
+ * the total loads of two processes. There are two kinds of move:
  *
  * <ol>
  *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all
@@ -25,7 +27,10 @@ import java.util.Set;
  * </ol>
  */
 final class SpreadRule {
-  /** The tolerance for floating-point error, so that a share such as 3.0000001 is not rounded up to 4. */
+  /**
+   * The tolerance for floating-point error, so that a share such as 3.0000001 is not rounded up to
+   * 4.
+   */
   private static final double ROUNDING_ERROR = 1e-6;
 
   /**
@@ -78,7 +83,10 @@ final class SpreadRule {
   }
 
   /**
-   * Returns a move of one of the set's groups to the target, if the target leads fewer groups than this process. Only groups that the target could take over count as led by this process. The target may not know of the remaining groups. If those counted, the target could conclude that it leads too many, and hand the leadership back.
+   * Returns a move of one of the set's groups to the target, if the target leads fewer groups than
+   * this process. Only groups that the target could take over count as led by this process. The
+   * target may not know of the remaining groups. If those counted, the target could conclude that
+   * it leads too many, and hand the leadership back.
    */
   private static Optional<Move> move(List<GroupView> set, NodeId to) {
     List<GroupView> movable =

@@ -79,7 +79,10 @@ final class Configurations {
   }
 
   /**
-   * Adopts the configuration of a snapshot that replaces the log. The snapshot does not say at which entry that configuration was appended, so the snapshot's own position is recorded. Only the initial configuration keeps its position. The position of an equal configuration in the old log cannot be used, because that entry may never have been committed.
+   * Adopts the configuration of a snapshot that replaces the log. The snapshot does not say at
+   * which entry that configuration was appended, so the snapshot's own position is recorded. Only
+   * the initial configuration keeps its position. The position of an equal configuration in the old
+   * log cannot be used, because that entry may never have been committed.
    */
   void installed(LogPosition last, Configuration configuration) {
     At newest = last();

@@ -131,7 +131,8 @@ final class LogPage {
   }
 
   /**
-   * Drops an entry's payload from memory. Calls must be in ascending order, because a packed page frees all payloads at once when its last entry is unloaded.
+   * Drops an entry's payload from memory. Calls must be in ascending order, because a packed page
+   * frees all payloads at once when its last entry is unloaded.
    */
   void unload(int place) {
     if (packed == null) {

@@ -114,7 +114,8 @@ public final class NodeState {
 
   /**
    * Returns whether a member may stand for election. A voter may, and so may a voter that an
-   * uncommitted configuration has removed. Such a voter may be the only member that has the new configuration, and may have to lead until it is committed (thesis 4.2.2).
+   * uncommitted configuration has removed. Such a voter may be the only member that has the new
+   * configuration, and may have to lead until it is committed (thesis 4.2.2).
    */
   public boolean mayStand(NodeId self, long incarnation) {
     Configuration before =

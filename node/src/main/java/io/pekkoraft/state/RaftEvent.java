@@ -17,7 +17,10 @@ public sealed interface RaftEvent {
   /** The member has voted in this term. */
   record VoteCast(long term, NodeId candidate) implements RaftEvent {}
 
-  /** Records the longest time for which the member may have promised a leader not to vote for other candidates. */
+  /**
+   * Records the longest time for which the member may have promised a leader not to vote for other
+   * candidates.
+   */
   record StickinessPromised(long nanos) implements RaftEvent {}
 
   /** The member has learned that it has lost data which it had acknowledged. */

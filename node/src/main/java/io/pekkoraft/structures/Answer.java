@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     a counter, or 1 if the key existed. A lock returns the token, the session and the number of
  *     waiters. A page of entries or events returns 1 if more follow, and then the last revision
  *     covered
- * @param items depends on the request: the entries read, the entries that a failed update tested, the events, or the holders of a lock
+ * @param items depends on the request: the entries read, the entries that a failed update tested,
+ *     the events, or the holders of a lock
  * @param reason the human-readable reason for a rejection
  */
 @InternalApi

@@ -105,7 +105,10 @@ final class ChangeFeed {
   }
 
   /**
-   * Ends the session if the member has stopped applying entries. Called after each committed keep-alive. A follower with a failed or blocked state machine still forwards keep-alives. Without this check, the session would survive although its waiters and key holders see no more changes. The member is probed only if it lags or a poll has failed.
+   * Ends the session if the member has stopped applying entries. Called after each committed
+   * keep-alive. A follower with a failed or blocked state machine still forwards keep-alives.
+   * Without this check, the session would survive although its waiters and key holders see no more
+   * changes. The member is probed only if it lags or a poll has failed.
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
@@ -171,7 +174,8 @@ final class ChangeFeed {
   }
 
   /**
-   * Wakes the waiters if the index of the last change or the epoch differs from the previous poll. A new epoch may have a different state at the same index.
+   * Wakes the waiters if the index of the last change or the epoch differs from the previous poll.
+   * A new epoch may have a different state at the same index.
    */
   private void polled(long changed) {
     long epoch = origin.client().epoch();

@@ -116,7 +116,8 @@ final class Entries {
   }
 
   /**
-   * Returns the answer for an update whose conditions failed. The total size of the returned values is limited, because a short command can refer to a large value a thousand times.
+   * Returns the answer for an update whose conditions failed. The total size of the returned values
+   * is limited, because a short command can refer to a large value a thousand times.
    */
   private Answer notMet(List<Condition> conditions, boolean withValues) {
     List<Item> present = new ArrayList<>();

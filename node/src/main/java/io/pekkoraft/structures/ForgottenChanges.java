@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Records, for each map, the revision up to which its changes have been dropped from the history.
- * A watch ends when changes that it needs were dropped. All maps share one history, so without this record a burst of writes to one map would end the watches of all others.
+ * Records, for each map, the revision up to which its changes have been dropped from the history. A
+ * watch ends when changes that it needs were dropped. All maps share one history, so without this
+ * record a burst of writes to one map would end the watches of all others.
  *
  * <p>Only queries use this, and snapshots do not contain it. A member that has restored a snapshot
  * assumes that every map had changes among the dropped ones.
@@ -17,7 +18,9 @@ final class ForgottenChanges {
   /** Oldest revision first. */
   private final Map<String, Long> byMap = new LinkedHashMap<>();
 
-  /** The revision of the last dropped change that is assumed for maps missing from {@link #byMap}. */
+  /**
+   * The revision of the last dropped change that is assumed for maps missing from {@link #byMap}.
+   */
   private long ofOtherMaps;
 
   /** Records that changes of any map may have been dropped up to this revision. */

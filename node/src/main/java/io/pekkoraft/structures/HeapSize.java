@@ -13,7 +13,9 @@ public final class HeapSize {
   private HeapSize() {}
 
   /**
-   * Returns the heap that a byte array takes. A large array is rounded up to a power of two, because the garbage collector cannot use the rest of the array's heap region. For example, 1 MiB counts as 2 MiB.
+   * Returns the heap that a byte array takes. A large array is rounded up to a power of two,
+   * because the garbage collector cannot use the rest of the array's heap region. For example, 1
+   * MiB counts as 2 MiB.
    */
   public static long ofBytes(long length) {
     return length <= LARGE_BYTES ? length : 2 * Long.highestOneBit(length + ARRAY_HEADER_BYTES - 1);

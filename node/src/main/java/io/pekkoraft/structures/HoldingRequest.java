@@ -11,7 +11,8 @@ import org.apache.pekko.Done;
 
 /**
  * The caller's side of a request for a lock or a key. The request ends with its outcome, at its
- * deadline, or when the caller cancels or completes the stage. If a grant (a {@link RaftHolding}) arrives after that, it is released automatically, because nobody else could release it.
+ * deadline, or when the caller cancels or completes the stage. If a grant (a {@link RaftHolding})
+ * arrives after that, it is released automatically, because nobody else could release it.
  */
 final class HoldingRequest {
   private final RaftStructures structures;
@@ -19,7 +20,10 @@ final class HoldingRequest {
   /** The internal result, which never runs the application's callbacks directly. */
   private final CompletableFuture<TypedOutcome<RaftHolding>> outcome = new CompletableFuture<>();
 
-  /** Completes when the callbacks of the caller's stage have returned. A shutdown waits for that, because the caller may do all its work in a callback. */
+  /**
+   * Completes when the callbacks of the caller's stage have returned. A shutdown waits for that,
+   * because the caller may do all its work in a callback.
+   */
   private final CompletableFuture<Done> callerHasReturned = new CompletableFuture<>();
 
   HoldingRequest(RaftStructures structures) {

@@ -8,9 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks and keys that one {@link RaftStructures} holds, and its pending requests for more. Thread-safe.
+ * The locks and keys that one {@link RaftStructures} holds, and its pending requests for more.
+ * Thread-safe.
  *
- * <p>Each holding is registered here before the application receives it. So once {@link #close} has ended all requests, no holding of the application can be missing.
+ * <p>Each holding is registered here before the application receives it. So once {@link #close} has
+ * ended all requests, no holding of the application can be missing.
  */
 final class Holdings {
   private final Set<HoldingRequest> requests = new LinkedHashSet<>();

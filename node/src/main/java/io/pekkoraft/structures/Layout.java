@@ -39,7 +39,10 @@ public final class Layout {
   private static final byte QUERY = 16;
   private static final byte ANSWER = 17;
 
-  /** The limit for a time of day in microseconds. It lies beyond the year 2100, and is still exact as a JSON number. */
+  /**
+   * The limit for a time of day in microseconds. It lies beyond the year 2100, and is still exact
+   * as a JSON number.
+   */
   private static final long MICROS_LIMIT = 1L << 52;
 
   private static final byte[] NO_BYTES = {};
@@ -88,7 +91,10 @@ public final class Layout {
     return command(bytes, new Rules(Rules.NEWEST));
   }
 
-  /** Decodes a command. A command that needs newer rules is rejected with the same message as in older releases. */
+  /**
+   * Decodes a command. A command that needs newer rules is rejected with the same message as in
+   * older releases.
+   */
   static Command command(byte[] bytes, Rules rules) {
     return read("command", bytes, input -> readCommand(input, rules));
   }

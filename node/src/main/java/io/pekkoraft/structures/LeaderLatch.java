@@ -46,7 +46,10 @@ public final class LeaderLatch implements AutoCloseable {
   public interface Listener {
 
     /**
-     * This process is now the leader, for as long as {@code leadership} is held. The listener's {@link #lost} is not called until this method has returned. Work that runs inside this method must therefore stop when the stage {@link RaftHolding#lost} completes. If you release {@code leadership}, the next candidate becomes the leader, and the listener is not notified.
+     * This process is now the leader, for as long as {@code leadership} is held. The listener's
+     * {@link #lost} is not called until this method has returned. Work that runs inside this method
+     * must therefore stop when the stage {@link RaftHolding#lost} completes. If you release {@code
+     * leadership}, the next candidate becomes the leader, and the listener is not notified.
      */
     void elected(RaftHolding leadership);
 
@@ -114,7 +117,10 @@ public final class LeaderLatch implements AutoCloseable {
     }
   }
 
-  /** Gives up the leadership. The listener may have started work, so it is notified before the lock is released. */
+  /**
+   * Gives up the leadership. The listener may have started work, so it is notified before the lock
+   * is released.
+   */
   private void resign(RaftHolding won) {
     won.lose();
     structures.schedule(structures.timeToLive(), won::abandon); // in case the listener blocks

@@ -67,7 +67,8 @@ final class LockedWork<T> {
   }
 
   /**
-   * Replaces an indeterminate outcome of the acquisition with a definite failure. The lock may have been granted, but the work has certainly not run.
+   * Replaces an indeterminate outcome of the acquisition with a definite failure. The lock may have
+   * been granted, but the work has certainly not run.
    */
   private Outcome notStarted(Outcome why) {
     if (!(why instanceof Outcome.Indeterminate unknown)) {

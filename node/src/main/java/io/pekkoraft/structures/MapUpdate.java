@@ -67,7 +67,10 @@ public final class MapUpdate<V> {
   }
 
   /**
-   * Brings a copy up to date by putting and removing keys. The first update also removes all keys that it does not list, but does not clear the copy. If all entries fit into that update, concurrent readers of the copy therefore keep seeing the existing keys when the stream restarts.
+   * Brings a copy up to date by putting and removing keys. The first update also removes all keys
+   * that it does not list, but does not clear the copy. If all entries fit into that update,
+   * concurrent readers of the copy therefore keep seeing the existing keys when the stream
+   * restarts.
    */
   public void applyTo(Map<String, ? super V> copy) {
     if (isFirst) {

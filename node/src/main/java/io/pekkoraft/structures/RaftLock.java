@@ -94,7 +94,9 @@ public final class RaftLock {
    * Waits for the lock, for at most the timeout. The caller must {@linkplain RaftHolding#release()
    * release} it; {@link #withLock} does that for you.
    *
-   * <p>An orderly shutdown frees the lock when the callbacks of this stage and of {@link RaftHolding#lost} have returned. The shutdown does not wait for work on other threads. Stop such work in a callback of {@code lost}, or use {@code withLock}.
+   * <p>An orderly shutdown frees the lock when the callbacks of this stage and of {@link
+   * RaftHolding#lost} have returned. The shutdown does not wait for work on other threads. Stop
+   * such work in a callback of {@code lost}, or use {@code withLock}.
    *
    * @return the holding. If the outcome is not answered, the caller does not hold the lock, and a
    *     grant that arrives later is released automatically
@@ -279,7 +281,8 @@ public final class RaftLock {
     }
 
     /**
-     * Ends the request after the group has removed it from the queue, either because the wait timed out or because the session ended.
+     * Ends the request after the group has removed it from the queue, either because the wait timed
+     * out or because the session ended.
      */
     private void leftQueue(SessionLease lease, long index) {
       if (lease.isProven() && lease.epoch() == structures.epoch()) {
@@ -297,7 +300,10 @@ public final class RaftLock {
           new Outcome.Rejected(SESSION_ENDED));
     }
 
-    /** Sends a release if the request ends without the lock. That removes the request from the queue, or frees a lock that was granted too late. */
+    /**
+     * Sends a release if the request ends without the lock. That removes the request from the
+     * queue, or frees a lock that was granted too late.
+     */
     private void giveBackIfRefused(SessionLease lease) {
       request.whenRefused(() -> lease.giveBack(release));
     }

@@ -363,7 +363,10 @@ public final class RaftMap<V> {
     CompletionStage<?> changed(List<RaftEntry<V>> changes, long revision);
 
     /**
-     * The watch has ended because the next changes are no longer available. The group keeps only its last 10,000 changes (or 16 MiB), so this happens to a watcher that falls too far behind. It also happens when the group was recovered, restored or formed again. Read the entries, and watch from their revision.
+     * The watch has ended because the next changes are no longer available. The group keeps only
+     * its last 10,000 changes (or 16 MiB), so this happens to a watcher that falls too far behind.
+     * It also happens when the group was recovered, restored or formed again. Read the entries, and
+     * watch from their revision.
      */
     void forgotten();
 
@@ -372,7 +375,8 @@ public final class RaftMap<V> {
      * resumed}, or started again in another process. The failure has been logged.
      *
      * <p>By default the watch is resumed while the group is only unavailable, and {@link
-     * #forgotten} is called if the member is gone or a value cannot be decoded. Nothing is done if the watcher itself has failed, or if the structures or their client were closed.
+     * #forgotten} is called if the member is gone or a value cannot be decoded. Nothing is done if
+     * the watcher itself has failed, or if the structures or their client were closed.
      */
     default void failed(WatchFailure failure) {
       switch (failure.reason()) {

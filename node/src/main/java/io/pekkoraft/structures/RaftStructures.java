@@ -105,7 +105,8 @@ public final class RaftStructures implements AutoCloseable {
    * holds a registered key or watches a map, it asks the group for changes five times a second.
    *
    * @param client usually a {@code DistantGroup}, but any client of the group works
-   * @param timeToLive how long the group keeps the locks and registered keys after its last contact with this process. Choose at least three election timeouts
+   * @param timeToLive how long the group keeps the locks and registered keys after its last contact
+   *     with this process. Choose at least three election timeouts
    * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
   public static RaftStructures of(ActorSystem<?> system, RaftClient client, Duration timeToLive) {
@@ -203,7 +204,9 @@ public final class RaftStructures implements AutoCloseable {
   /**
    * Like {@link #close}, but returns a stage for the result.
    *
-   * @return a stage that completes with true when the group has freed the locks and registered keys. It completes with false if the group stays unreachable for the time to live; the locks and keys then expire
+   * @return a stage that completes with true when the group has freed the locks and registered
+   *     keys. It completes with false if the group stays unreachable for the time to live; the
+   *     locks and keys then expire
    */
   public CompletionStage<Boolean> closeAsync() {
     synchronized (this) {
@@ -323,7 +326,9 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * @param isUnwanted returns true if the command should no longer be sent. It is checked after a session is chosen. A shutdown cancels its requests before it ends the session, so this check keeps them from being retried in a new session
+   * @param isUnwanted returns true if the command should no longer be sent. It is checked after a
+   *     session is chosen. A shutdown cancels its requests before it ends the session, so this
+   *     check keeps them from being retried in a new session
    */
   CompletionStage<Proposal> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();

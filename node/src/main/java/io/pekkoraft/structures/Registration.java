@@ -62,7 +62,9 @@ final class Registration {
   }
 
   /**
-   * Puts the key if it has the given revision. The answer is awaited even after the caller's deadline: a key that was put too late must be removed again, which requires the revision from the answer.
+   * Puts the key if it has the given revision. The answer is awaited even after the caller's
+   * deadline: a key that was put too late must be removed again, which requires the revision from
+   * the answer.
    *
    * @return a stage that yields true if the key had a different revision
    */

@@ -27,7 +27,9 @@ record Rules(int version) {
   }
 
   /**
-   * Returns the expiry time or time to live after an owner has repeated a request. Since version 2, a request never shortens it, because requests can be reordered and the owner relies on the longest time that it asked for.
+   * Returns the expiry time or time to live after an owner has repeated a request. Since version 2,
+   * a request never shortens it, because requests can be reordered and the owner relies on the
+   * longest time that it asked for.
    */
   long renewed(long beforeNanos, long askedNanos) {
     return version < 2 ? askedNanos : Math.max(beforeNanos, askedNanos);

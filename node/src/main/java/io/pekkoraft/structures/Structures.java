@@ -33,9 +33,12 @@ import org.apache.pekko.annotation.InternalApi;
  * RaftGroup group = PekkoRaft.get(system).start("shared", state);
  * }</pre>
  *
- * <p>Your own state machine can contain an instance instead, so that one group serves both. It must then return true from {@code usesTime}, and forward all calls of {@code timer} and {@code sessionEnded}. It must forward the commands and queries for which {@link #owns} is true. It must also include the instance in its snapshot; {@link #restore}
- * reads exactly the bytes that {@link #writeSnapshot} wrote. The contained instance stays at
- * version 1 until you call {@link #useVersion}.
+ * <p>Your own state machine can contain an instance instead, so that one group serves both. It must
+ * then return true from {@code usesTime}, and forward all calls of {@code timer} and {@code
+ * sessionEnded}. It must forward the commands and queries for which {@link #owns} is true. It must
+ * also include the instance in its snapshot; {@link #restore} reads exactly the bytes that {@link
+ * #writeSnapshot} wrote. The contained instance stays at version 1 until you call {@link
+ * #useVersion}.
  */
 @StableApi
 @DoNotInherit
@@ -110,9 +113,14 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Sets the version of the rules by which commands are applied. Version 2 differs from version 1 in four ways: the number of permits is fixed while a lock has holders, a request never shortens a grant, a release can name its token, and answers are smaller.
+   * Sets the version of the rules by which commands are applied. Version 2 differs from version 1
+   * in four ways: the number of permits is fixed while a lock has holders, a request never shortens
+   * a grant, a release can name its token, and answers are smaller.
    *
-   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Your existing versions must keep mapping to 1. Otherwise old log entries would be replayed under different rules.
+   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and
+   * call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Your
+   * existing versions must keep mapping to 1. Otherwise old log entries would be replayed under
+   * different rules.
    */
   @Override
   public void useVersion(int version) {
@@ -274,7 +282,8 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Removes all keys and locks. An enclosing state machine calls this method when it restores an old snapshot that has no structures.
+   * Removes all keys and locks. An enclosing state machine calls this method when it restores an
+   * old snapshot that has no structures.
    */
   public void clear() {
     replace(

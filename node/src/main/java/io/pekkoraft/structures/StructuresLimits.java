@@ -32,7 +32,10 @@ final class StructuresLimits {
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /**
-   * The maximum size of the values in the answer to a failed step. Only version 1 of the state machine can reach it. That version was released without a limit, but a huge answer could exhaust the heap of all members at each replay. An answer that is cut differs from that of an older member, so the limit is as high as a small heap allows.
+   * The maximum size of the values in the answer to a failed step. Only version 1 of the state
+   * machine can reach it. That version was released without a limit, but a huge answer could
+   * exhaust the heap of all members at each replay. An answer that is cut differs from that of an
+   * older member, so the limit is as high as a small heap allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 

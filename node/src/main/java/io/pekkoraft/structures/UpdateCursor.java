@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The group keeps no old states, so each page of entries may be read at a different revision.
  * After the last page, the cursor delivers the changes made since the first page, except those that
- * a page already included. The consumer's copy is consistent once it has caught up to the revision of the last page.
+ * a page already included. The consumer's copy is consistent once it has caught up to the revision
+ * of the last page.
  */
 final class UpdateCursor<V> {
   private enum Phase {
@@ -268,7 +269,9 @@ final class UpdateCursor<V> {
   }
 
   /**
-   * Decodes changes and advances the cursor past them. If a value cannot be decoded, the cursor stops before that value's revision. The earlier changes are thus delivered first, and the next read fails the stream.
+   * Decodes changes and advances the cursor past them. If a value cannot be decoded, the cursor
+   * stops before that value's revision. The earlier changes are thus delivered first, and the next
+   * read fails the stream.
    */
   private List<RaftEntry<V>> advance(List<Item> items, long revision) {
     List<RaftEntry<V>> changes = new ArrayList<>();

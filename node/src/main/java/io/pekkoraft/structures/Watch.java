@@ -20,7 +20,8 @@ import org.slf4j.event.Level;
  * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher
  * sequentially, on an executor whose threads may block.
  *
- * <p>By default, a watch resumes by itself when the group was unavailable. Watchers that do not override {@code failed} would otherwise have to discard their state after every network outage.
+ * <p>By default, a watch resumes by itself when the group was unavailable. Watchers that do not
+ * override {@code failed} would otherwise have to discard their state after every network outage.
  */
 final class Watch<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -105,7 +106,10 @@ final class Watch<V> {
     }
   }
 
-  /** Delivers a batch. If a value cannot be decoded, the changes of earlier revisions are still delivered. */
+  /**
+   * Delivers a batch. If a value cannot be decoded, the changes of earlier revisions are still
+   * delivered.
+   */
   private void onBatch(WatchReader.Batch batch) {
     List<RaftEntry<V>> changes = new ArrayList<>();
     for (Item item : batch.items()) {

@@ -45,7 +45,8 @@ public final class WatchReader {
   public sealed interface Result {}
 
   /**
-   * @param items the changes, in order, and never only a part of one revision; empty if nothing has changed for a while
+   * @param items the changes, in order, and never only a part of one revision; empty if nothing has
+   *     changed for a while
    * @param revision the last revision that the batch covers
    */
   public record Batch(List<Item> items, long revision) implements Result {}
@@ -59,7 +60,8 @@ public final class WatchReader {
   /**
    * The source of the changes.
    *
-   * @param isHere whether this process has a member, which then answers the reads and signals the changes
+   * @param isHere whether this process has a member, which then answers the reads and signals the
+   *     changes
    * @param changes given a prefix, completes with true when a key with that prefix may have changed
    * @param executor completes the results
    */

@@ -78,7 +78,10 @@ public final class TimeAndChance extends Setup {
     return random;
   }
 
-  /** Returns a random id for one start of a process or member. It is never 0, because 0 stands for a missing id. */
+  /**
+   * Returns a random id for one start of a process or member. It is never 0, because 0 stands for a
+   * missing id.
+   */
   public long newBootId() {
     long bootId;
     do {

@@ -35,7 +35,8 @@ public final class AddressBook {
   }
 
   /**
-   * Returns a copy of the configuration in which each joined member without an address gets its address from this book, if the book has one.
+   * Returns a copy of the configuration in which each joined member without an address gets its
+   * address from this book, if the book has one.
    */
   public Configuration completed(Configuration members) {
     return members.withAddresses(

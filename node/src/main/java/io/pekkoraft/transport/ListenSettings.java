@@ -70,7 +70,8 @@ record ListenSettings(String host, int port, String bindHost, int bindPort, Stri
   }
 
   /**
-   * Builds the error for a failed bind. The message blames the port setting if another port on this host can be bound, and the host setting otherwise.
+   * Builds the error for a failed bind. The message blames the port setting if another port on this
+   * host can be bound, and the host setting otherwise.
    */
   private IllegalStateException refusal(int wanted, IOException cause) {
     boolean isHostValid;

@@ -36,7 +36,10 @@ final class PeerChannel {
   /** Whether the other end has closed a connection since the process was last reached. */
   private boolean wasClosed;
 
-  /** Whether the peer's host has refused a connection after closing one. The flag stays set until the process is reached again, because the host itself may disappear soon after. */
+  /**
+   * Whether the peer's host has refused a connection after closing one. The flag stays set until
+   * the process is reached again, because the host itself may disappear soon after.
+   */
   private volatile boolean refuses;
 
   private @Nullable Attempt attempt;

@@ -91,7 +91,10 @@ final class Quarantines {
     }
   }
 
-  /** Records a quarantine and logs it once. A peer repeats its quarantine notice for every message that it drops. */
+  /**
+   * Records a quarantine and logs it once. A peer repeats its quarantine notice for every message
+   * that it drops.
+   */
   private synchronized void add(UniqueAddress peer, String what, String toRestart) {
     String process = peer.address().toString();
     Quarantine known = byProcess.get(process);
@@ -120,7 +123,10 @@ final class Quarantines {
   }
 
   /**
-   * Probes for a restarted process. Artery silently quarantines a process that has shut down gracefully. It then drops all messages to that address, except those sent to an actor selection. The restarted process may never contact this one, so this method sends such a message to make Artery discover it.
+   * Probes for a restarted process. Artery silently quarantines a process that has shut down
+   * gracefully. It then drops all messages to that address, except those sent to an actor
+   * selection. The restarted process may never contact this one, so this method sends such a
+   * message to make Artery discover it.
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
@@ -156,7 +162,10 @@ final class Quarantines {
     return known != null && lasts(known.peer()) ? known.explanation() : "";
   }
 
-  /** Returns whether the peer is still the quarantined process. Artery has no event for the end of a quarantine, so this compares the peer's current UID. */
+  /**
+   * Returns whether the peer is still the quarantined process. Artery has no event for the end of a
+   * quarantine, so this compares the peer's current UID.
+   */
   private boolean lasts(UniqueAddress peer) {
     return artery != null
         && !artery.isShutdown()

@@ -55,9 +55,12 @@ public final class RemotingCheck {
   }
 
   /**
-   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame of Artery. Larger messages are dropped, so an oversized entry would be retried forever and block all commits.
+   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame
+   * of Artery. Larger messages are dropped, so an oversized entry would be retried forever and
+   * block all commits.
    *
-   * @param group the group's name, or null if it is not known yet. For null, the check assumes Artery's large frame size as long as at least one group is configured to use it
+   * @param group the group's name, or null if it is not known yet. For null, the check assumes
+   *     Artery's large frame size as long as at least one group is configured to use it
    * @throws IllegalStateException if a message may be too large; names the settings to change
    */
   public static void checkSizes(

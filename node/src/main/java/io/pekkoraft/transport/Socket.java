@@ -22,11 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
   /**
-   * The minimum size of the read buffer. It is large, because each time the buffer is filled, Netty makes another read that usually finds nothing.
+   * The minimum size of the read buffer. It is large, because each time the buffer is filled, Netty
+   * makes another read that usually finds nothing.
    */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 
-  /** The maximum size of the read buffer. It is large, because a frame that arrives in one read need not be copied. */
+  /**
+   * The maximum size of the read buffer. It is large, because a frame that arrives in one read need
+   * not be copied.
+   */
   private static final int LARGEST_READ_BYTES = 512 << 10;
 
   private final Channel channel;

@@ -203,7 +203,8 @@ public final class TcpTransport {
   }
 
   /**
-   * Sends a message on the connection for its kind of traffic. If that one is not open, the other connection is preferred to Artery, which may stall for a long time after a network partition.
+   * Sends a message on the connection for its kind of traffic. If that one is not open, the other
+   * connection is preferred to Artery, which may stall for a long time after a network partition.
    */
   boolean send(String process, Traffic traffic, OutgoingMessage outgoing) {
     Neighbour neighbour = neighbour(process);

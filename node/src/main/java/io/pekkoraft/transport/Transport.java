@@ -148,7 +148,8 @@ public interface Transport {
   String describe(String process);
 
   /**
-   * Describes the Artery quarantine between this process and the given one, and its remedy. Returns an empty string if there is no quarantine, or if a direct connection makes Artery unnecessary.
+   * Describes the Artery quarantine between this process and the given one, and its remedy. Returns
+   * an empty string if there is no quarantine, or if a direct connection makes Artery unnecessary.
    */
   String describeQuarantine(String process);
 

@@ -18,9 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Searches all states that a client can reach with four epochs: an original one, two successors, and one of a separately formed group. A group and its successors are called a <em>formation</em>. The search covers each route and every order of answers.
+ * Searches all states that a client can reach with four epochs: an original one, two successors,
+ * and one of a separately formed group. A group and its successors are called a <em>formation</em>.
+ * The search covers each route and every order of answers.
  *
- * <p>{@link EpochWorld} checks two invariants. A client accepts no confirmation from an epoch once it knows of a successor, and the journal's client never switches to another formation.
+ * <p>{@link EpochWorld} checks two invariants. A client accepts no confirmation from an epoch once
+ * it knows of a successor, and the journal's client never switches to another formation.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -95,7 +98,10 @@ class EpochSearchTest {
     assertThat(changes).contains("FIRST SECOND", "SECOND THIRD", "UNRELATED SECOND");
   }
 
-  /** Searches breadth-first. The real classes cannot be copied, so each state is rebuilt by replaying its steps. */
+  /**
+   * Searches breadth-first. The real classes cannot be copied, so each state is rebuilt by
+   * replaying its steps.
+   */
   private void search(boolean isJournal, Consumer<EpochWorld> start) {
     Set<List<?>> seen = new HashSet<>();
     Deque<List<Step>> open = new ArrayDeque<>(List.of(List.of()));

@@ -92,7 +92,10 @@ class RequestQueueTest {
     assertThat(times).containsExactly(7L);
   }
 
-  /** An expired request normally frees its bytes. The leader may still be parsing these two kinds, and would then fail. */
+  /**
+   * An expired request normally frees its bytes. The leader may still be parsing these two kinds,
+   * and would then fail.
+   */
   @Test
   void a_change_of_members_and_a_skip_stay_readable_if_they_expire_after_they_were_drawn() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));

@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test fixture with one leader. The test drives each exchange between the leader and a session. The leader and the sessions share one virtual clock in milliseconds. Proposals stay pending until {@link #commit}.
+ * A test fixture with one leader. The test drives each exchange between the leader and a session.
+ * The leader and the sessions share one virtual clock in milliseconds. Proposals stay pending until
+ * {@link #commit}.
  */
 final class CoordinationWorld {
   static final long ELECTION_TIMEOUT = 500;

@@ -34,7 +34,8 @@ final class DowningRun {
   }
 
   /**
-   * @param refuses whether the victim's machine refuses connections. The arbiter takes that as evidence of a crash, even if the victim is still running
+   * @param refuses whether the victim's machine refuses connections. The arbiter takes that as
+   *     evidence of a crash, even if the victim is still running
    */
   record Fault(Kind kind, int victim, int millis, boolean refuses) {}
 
@@ -67,8 +68,10 @@ final class DowningRun {
   private @Nullable String violation;
 
   /**
-   * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the reverse
-   * @param isDisorderly true if each message is delivered again one second later, which is about the longest delay at which it can still have an effect
+   * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the
+   *     reverse
+   * @param isDisorderly true if each message is delivered again one second later, which is about
+   *     the longest delay at which it can still have an effect
    */
   DowningRun(
       Set<Integer> older,
@@ -137,7 +140,8 @@ final class DowningRun {
   }
 
   /**
-   * Checks that no node may start a singleton during the removal margin. A node of 0.3.0 is exempt if the leader could run 0.3.0 too, because neither of them would know the margin.
+   * Checks that no node may start a singleton during the removal margin. A node of 0.3.0 is exempt
+   * if the leader could run 0.3.0 too, because neither of them would know the margin.
    */
   private void checkSuccessors() {
     boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());

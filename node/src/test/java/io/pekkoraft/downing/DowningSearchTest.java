@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("sweep")
 class DowningSearchTest {
-  /** The nodes that can suffer the fault: the first leader, the next leader, and the node without a Raft member. */
+  /**
+   * The nodes that can suffer the fault: the first leader, the next leader, and the node without a
+   * Raft member.
+   */
   private static final List<Integer> VICTIMS = List.of(0, 1, 3);
 
   private static final List<Boolean> BOTH = List.of(false, true);
@@ -30,7 +33,8 @@ class DowningSearchTest {
   private static final int[] MILLIS = {1000, 1900, 22_000, 30_000, 40_000, 60_000};
 
   /**
-   * Returns the schedules of leader changes. A change happens at the start of the fault, just before the arbiter's short wait ends, or just before a paused node stops its work.
+   * Returns the schedules of leader changes. A change happens at the start of the fault, just
+   * before the arbiter's short wait ends, or just before a paused node stops its work.
    */
   private static List<List<Change>> changes() {
     List<List<Change>> all = new ArrayList<>(List.of(List.of()));

@@ -7,7 +7,10 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests when other nodes may take over from a node that shuts down. The settings are the defaults, so a node that is still busy gets a removal margin of 20 s. */
+/**
+ * Tests when other nodes may take over from a node that shuts down. The settings are the defaults,
+ * so a node that is still busy gets a removal margin of 20 s.
+ */
 class LeavingTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d");

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a running node is not expelled if a group would lose its majority without it. The voters are a, b and c. */
+/**
+ * Tests that a running node is not expelled if a group would lose its majority without it. The
+ * voters are a, b and c.
+ */
 @Tag("slow")
 class NeededNodesTest {
   private final DowningWorld world = DowningWorld.withDefaults();

@@ -27,7 +27,10 @@ class NewEpochTest {
     world.restore(new DowningWorld().backup());
   }
 
-  /** Delivers a verdict from a leftover leader, which belongs to an unrelated, obsolete epoch. The verdict grants a lease, and says that node e is expelled. */
+  /**
+   * Delivers a verdict from a leftover leader, which belongs to an unrelated, obsolete epoch. The
+   * verdict grants a lease, and says that node e is expelled.
+   */
   private void answerFromLeftover(Node node) {
     answerFrom(99, node);
   }
@@ -73,8 +76,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_new_epoch_grants_no_lease_until_the_old_nodes_have_had_time_to_stop()
-      throws IOException {
+  void a_new_epoch_grants_no_lease_until_the_old_nodes_have_had_time_to_stop() throws IOException {
     old.forEach(node -> node.silent = true);
     formAgain();
     Node fresh = world.cluster("x").get(0);

@@ -10,7 +10,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Runs random mixes of quick and stuck tasks in a simulated pool. Time is counted in checks of the pool. */
+/**
+ * Runs random mixes of quick and stuck tasks in a simulated pool. Time is counted in checks of the
+ * pool.
+ */
 class SpareThreadsPropertyTest {
   private static final int BUSY_CHECKS = 200;
   private static final int LONGEST_TASK = 60;

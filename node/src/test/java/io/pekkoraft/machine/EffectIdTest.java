@@ -65,7 +65,8 @@ class EffectIdTest {
   }
 
   /**
-   * A recovery commits the whole log of a surviving member, including entries that a later leader had overwritten. So two different entries at one index may both run their effects.
+   * A recovery commits the whole log of a surviving member, including entries that a later leader
+   * had overwritten. So two different entries at one index may both run their effects.
    */
   @Test
   void effects_at_the_same_index_have_different_ids_if_their_terms_differ() {

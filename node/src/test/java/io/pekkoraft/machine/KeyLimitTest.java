@@ -140,8 +140,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void a_key_is_written_in_the_format_of_earlier_releases_if_no_limit_is_set()
-      throws IOException {
+  void a_key_is_written_in_the_format_of_earlier_releases_if_no_limit_is_set() throws IOException {
     keyed("é");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream expected = new DataOutputStream(bytes);

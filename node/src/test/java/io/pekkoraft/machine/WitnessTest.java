@@ -162,7 +162,10 @@ class WitnessTest {
     assertThat(leader.state().commitIndex()).isEqualTo(6);
   }
 
-  /** If the leader read entries that it cannot send yet, it would read them again in an endless loop. */
+  /**
+   * If the leader read entries that it cannot send yet, it would read them again in an endless
+   * loop.
+   */
   @Test
   void entries_are_read_from_disk_for_a_witness_only_when_they_can_be_sent() {
     Configuration members =

@@ -44,7 +44,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that Artery delivers the largest messages that pass the startup check of the size settings. */
+/**
+ * Tests that Artery delivers the largest messages that pass the startup check of the size settings.
+ */
 @Tag("slow")
 class FramesTest {
   private static final int MOST = Transport.MAX_BYTES;

@@ -94,7 +94,8 @@ public class LeadershipTest {
   }
 
   /**
-   * A reply to a stale heartbeat carries the follower's current term, so only its timestamp shows that it is stale.
+   * A reply to a stale heartbeat carries the follower's current term, so only its timestamp shows
+   * that it is stale.
    */
   @Test
   void a_reply_to_a_heartbeat_from_an_earlier_term_is_ignored() {

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulates processes that apply the rule until none proposes a move. Each process sees only its own groups. */
+/**
+ * Simulates processes that apply the rule until none proposes a move. Each process sees only its
+ * own groups.
+ */
 @Tag("sweep")
 class SpreadRuleTest {
   private static final int SEEDS = 150;

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that no command can stop a member. Such a command would stop all members, and would stop them again after each restart.
+ * Tests that no command can stop a member. Such a command would stop all members, and would stop
+ * them again after each restart.
  */
 @Tag("slow")
 class ExtremeCommandsTest {

@@ -7,7 +7,10 @@ import io.pekkoraft.layout.Frame;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A refused command stays in the log, so later releases must also refuse it when they replay the log. */
+/**
+ * A refused command stays in the log, so later releases must also refuse it when they replay the
+ * log.
+ */
 final class ReleasedRulesTest {
   private static final Map<Integer, Integer> LAST_TYPE_OF_VERSION = Map.of(1, 4, 2, 5);
 

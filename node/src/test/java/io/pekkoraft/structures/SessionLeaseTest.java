@@ -82,7 +82,10 @@ class SessionLeaseTest {
     assertThat(lease.isProven()).isFalse();
   }
 
-  /** With a drift bound of 25%, 6 minutes on a slow local clock can be 10 minutes on the leader's fast clock. */
+  /**
+   * With a drift bound of 25%, 6 minutes on a slow local clock can be 10 minutes on the leader's
+   * fast clock.
+   */
   @Test
   void the_margin_depends_on_the_clock_drift_bound() {
     SessionLease lease = lease("pekko-raft.clock-drift-bound = 0.25");

@@ -82,7 +82,8 @@ public final class Fields {
   }
 
   /**
-   * Reads an item count, and checks that so many items of at least {@code bytesEach} bytes fit into the remaining input.
+   * Reads an item count, and checks that so many items of at least {@code bytesEach} bytes fit into
+   * the remaining input.
    */
   public static int readCount(Input input, String what, int max, int bytesEach) {
     int count = input.readVarInt(true);

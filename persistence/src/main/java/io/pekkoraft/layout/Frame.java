@@ -43,7 +43,10 @@ public final class Frame {
         output instanceof PiecesOutput some ? some.pieces() : Pieces.of(output.getBuffer(), end);
     if (written.length() > Limits.MAX_FRAME_BYTES) {
       throw new MalformedBytesException(
-          written.length() + " bytes are too many, at most " + Limits.MAX_FRAME_BYTES + " are allowed");
+          written.length()
+              + " bytes are too many, at most "
+              + Limits.MAX_FRAME_BYTES
+              + " are allowed");
     }
     int checksum = written.checksum(PROLOGUE_BYTES);
     output.setPosition(CHECKSUM_AT);

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * A request that needs deduplication or the log time. It is encoded as an operation code (1 byte) followed by its fields. Most fields are counters. A key is text, and a command fills the remaining bytes.
+ * A request that needs deduplication or the log time. It is encoded as an operation code (1 byte)
+ * followed by its fields. Most fields are counters. A key is text, and a command fills the
+ * remaining bytes.
  */
 public sealed interface SessionRequest {
   /** The maximum length of an idempotency key in UTF-8. */
@@ -137,7 +139,8 @@ public sealed interface SessionRequest {
    * Records the epoch in the log. From then on, effect ids include the epoch, and sessions have a
    * separate memory limit.
    *
-   * @param fromIndex the first index whose pending effects also get the epoch in their ids. Those effects have not been carried out yet
+   * @param fromIndex the first index whose pending effects also get the epoch in their ids. Those
+   *     effects have not been carried out yet
    */
   record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
     @Override

@@ -185,7 +185,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   /**
    * Returns a copy in which the given member is a learner, whatever it was before. Pass {@code
-   * member.onlyLearning(true)} to make it a permanent learner. Otherwise the autopilot may promote the member, and it may rejoin as a voter after losing its disk.
+   * member.onlyLearning(true)} to make it a permanent learner. Otherwise the autopilot may promote
+   * the member, and it may rejoin as a voter after losing its disk.
    *
    * @throws IllegalArgumentException if no voter would remain
    */
@@ -271,7 +272,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns whether the witnesses alone are a majority. In that case, a command may be committed although no member has stored it.
+   * Returns whether the witnesses alone are a majority. In that case, a command may be committed
+   * although no member has stored it.
    */
   public boolean canDecideWithoutCommands() {
     return isMajority(this::isWitness);
@@ -349,9 +351,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return !outgoing.isEmpty();
   }
 
-  /**
-   * Returns a copy to which the new members of {@code wanted} are added as learners.
-   */
+  /** Returns a copy to which the new members of {@code wanted} are added as learners. */
   public Configuration admitting(Configuration wanted) {
     List<Member> more = new ArrayList<>(learners);
     for (Member member : wanted.members()) {
@@ -372,7 +372,11 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns a copy without the old incarnations of the members that {@code wanted} {@linkplain #replacedBy replaces}. A replaced voter is removed. A replaced learner is exchanged for its new incarnation at once, and keeps its {@code onlyLearns} flag. That is safe because learners do not vote. If the remaining voters would not be a majority, this configuration is returned unchanged.
+   * Returns a copy without the old incarnations of the members that {@code wanted} {@linkplain
+   * #replacedBy replaces}. A replaced voter is removed. A replaced learner is exchanged for its new
+   * incarnation at once, and keeps its {@code onlyLearns} flag. That is safe because learners do
+   * not vote. If the remaining voters would not be a majority, this configuration is returned
+   * unchanged.
    */
   public Configuration makingRoomFor(Configuration wanted) {
     List<NodeId> replaced = replacedBy(wanted);

@@ -11,7 +11,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param group the name of the group within the cluster
  * @param incarnation a random number that was drawn when the group was formed, so that a group that
  *     is formed again under the same names is a different group. When a group is recovered after
- *     the loss of its majority, the lower 32 bits stay the same, and the upper 32 bits increase to encode the time of the recovery
+ *     the loss of its majority, the lower 32 bits stay the same, and the upper 32 bits increase to
+ *     encode the time of the recovery
  */
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
@@ -30,7 +31,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
   /**
-   * The minimum increase of the upper half for a first successor. Older builds added a random value of up to 2^20 per recovery, so this covers sixteen of their recoveries.
+   * The minimum increase of the upper half for a first successor. Older builds added a random value
+   * of up to 2^20 per recovery, so this covers sixteen of their recoveries.
    */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
@@ -48,7 +50,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the identity of a group that replaces this one. The new group also replaces all other successors of the original group that began in an earlier second.
+   * Returns the identity of a group that replaces this one. The new group also replaces all other
+   * successors of the original group that began in an earlier second.
    *
    * @param time when the new group begins
    * @param isFirst whether this is the original, random incarnation, which encodes no time

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     earlier one, to refuse other candidates after hearing from a leader; 0 if unknown
  * @param needsReadmission true once this member has learned that it lost data that it had
  *     acknowledged. From then on it does not vote, acknowledge entries or become the leader
- * @param starts the latest known start of each member, including this one. Members that have never restarted are omitted
+ * @param starts the latest known start of each member, including this one. Members that have never
+ *     restarted are omitted
  */
 @StableApi
 public record HardState(
@@ -25,7 +26,10 @@ public record HardState(
     long holdOffNanos,
     boolean needsReadmission,
     List<MemberStart> starts) {
-  /** The maximum size of {@link #starts}. It exceeds the size of any group, so that only the oldest starts of former members are evicted. */
+  /**
+   * The maximum size of {@link #starts}. It exceeds the size of any group, so that only the oldest
+   * starts of former members are evicted.
+   */
   private static final int STARTS_REMEMBERED = 64;
 
   /** The state of a member that has seen no election. */

@@ -3,11 +3,13 @@ package io.pekkoraft.log;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Describes the log entries that should stay on disk so that absent members can catch up, although a snapshot covers them. If they exceed {@link #allowedBytes}, the oldest are deleted.
+ * Describes the log entries that should stay on disk so that absent members can catch up, although
+ * a snapshot covers them. If they exceed {@link #allowedBytes}, the oldest are deleted.
  *
  * @param firstIndex the first entry that an absent member may need
  * @param maxBytes the configured limit
- * @param stateBytes the size of the state. It is a limit too, because a log that is larger than the state costs more to send than a snapshot
+ * @param stateBytes the size of the state. It is a limit too, because a log that is larger than the
+ *     state costs more to send than a snapshot
  */
 @InternalApi
 public record KeptLog(long firstIndex, long maxBytes, long stateBytes) {

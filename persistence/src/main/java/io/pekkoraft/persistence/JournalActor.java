@@ -67,7 +67,10 @@ class JournalActor extends AbstractPersistentActor {
    */
   private static final int PAGE = 4096;
 
-  /** The page size while commands are being left on disk. The first page is small too, because it may contain a received snapshot that is large enough to require unloading. */
+  /**
+   * The page size while commands are being left on disk. The first page is small too, because it
+   * may contain a received snapshot that is large enough to require unloading.
+   */
   private static final int SMALL_PAGE = 32;
 
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
@@ -100,7 +103,8 @@ class JournalActor extends AbstractPersistentActor {
   private long savedSequenceNr;
 
   /**
-   * Entries up to this index may be in old batches that are not in {@link #retained} yet. The value is 0 if there are no such batches.
+   * Entries up to this index may be in old batches that are not in {@link #retained} yet. The value
+   * is 0 if there are no such batches.
    */
   private long unscannedIndex;
 

@@ -60,7 +60,9 @@ final class LogContinuity {
         : "its entry " + entry + " is not the one that its snapshot ends with, " + covered;
   }
 
-  /** Checks only the first entry, because decoding has already checked that the others follow it. */
+  /**
+   * Checks only the first entry, because decoding has already checked that the others follow it.
+   */
   private @Nullable String append(List<LogEntry> entries) {
     if (entries.isEmpty()) {
       return null;

@@ -65,7 +65,10 @@ public final class PersistentJournal implements Journal {
         parent.actorOf(props(settings, listener).withDispatcher(dispatcher), name));
   }
 
-  /** Returns the journal's actor. The caller should watch it, because the listener is not notified when the actor stops. */
+  /**
+   * Returns the journal's actor. The caller should watch it, because the listener is not notified
+   * when the actor stops.
+   */
   public ActorRef actor() {
     return actor;
   }

@@ -21,7 +21,10 @@ public final class RecoveryPermits {
 
   private RecoveryPermits() {}
 
-  /** Returns whether members skip the wait for a permit, which they do if the replicated journal is enabled. */
+  /**
+   * Returns whether members skip the wait for a permit, which they do if the replicated journal is
+   * enabled.
+   */
   public static boolean areSkipped(ActorSystem system) {
     Config config = system.settings().config();
     return config.hasPath(REPLICATED_JOURNAL) && config.getBoolean(REPLICATED_JOURNAL);

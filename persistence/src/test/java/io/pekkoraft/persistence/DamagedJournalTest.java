@@ -57,7 +57,8 @@ class DamagedJournalTest {
   }
 
   /**
-   * A leader reads old entries for a lagging follower. If a failed read were ignored, an idle leader would never notice the damage, and the follower would keep waiting.
+   * A leader reads old entries for a lagging follower. If a failed read were ignored, an idle
+   * leader would never notice the damage, and the follower would keep waiting.
    */
   @Test
   void damage_found_during_a_read_fails_the_journal() throws Exception {

@@ -39,7 +39,8 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void compaction_keeps_entries_readable_if_another_member_needs_them() throws InterruptedException {
+  void compaction_keeps_entries_readable_if_another_member_needs_them()
+      throws InterruptedException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
     SnapshotDescriptor snapshot = snapshotAt(8);

@@ -9,7 +9,9 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The comment of each record below names the command that answers it. Pass that command to {@link NodeUnderTest#deliver}.
+ * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The comment
+ * of each record below names the command that answers it. Pass that command to {@link
+ * NodeUnderTest#deliver}.
  */
 @StableApi
 @DoNotInherit

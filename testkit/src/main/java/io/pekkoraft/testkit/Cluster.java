@@ -293,7 +293,8 @@ public final class Cluster extends MessagesInHand {
   /**
    * Proposes a command through a member, and returns at once.
    *
-   * @param timeout the longest virtual time until the operation has an outcome, which may be {@code Indeterminate}
+   * @param timeout the longest virtual time until the operation has an outcome, which may be {@code
+   *     Indeterminate}
    * @return the operation, which gets its outcome while virtual time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
@@ -474,7 +475,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Requests a membership change through a member, and returns at once. The change is conditional: the group must still have the members that {@link #configuration} returns now.
+   * Requests a membership change through a member, and returns at once. The change is conditional:
+   * the group must still have the members that {@link #configuration} returns now.
    *
    * @param voters the members that should vote after the change
    * @return the operation, which gets its outcome while virtual time passes
@@ -756,7 +758,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Ends all faults like {@link #calm}, and then checks that the group recovers. A leader must be elected, a command must be committed, and all members must converge. Each of these steps has a time limit.
+   * Ends all faults like {@link #calm}, and then checks that the group recovers. A leader must be
+   * elected, a command must be committed, and all members must converge. Each of these steps has a
+   * time limit.
    *
    * @throws InvariantViolation if one of these does not happen; the message says which
    */

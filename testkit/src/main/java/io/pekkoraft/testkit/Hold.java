@@ -41,7 +41,8 @@ public final class Hold<M extends PeerMessage> {
   /**
    * Delivers the oldest held message before this method returns.
    *
-   * @throws IllegalStateException if this hold has no message. The exception lists the messages of all other holds
+   * @throws IllegalStateException if this hold has no message. The exception lists the messages of
+   *     all other holds
    */
   public void release() {
     List<HeldMessage<M>> messages = messages();

@@ -173,7 +173,9 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Delivers a message from the present process of another member. A follower's reply promises not to vote for another candidate for {@code holdOffNanos}. If that field is 0, this method sets it to the election timeout.
+   * Delivers a message from the present process of another member. A follower's reply promises not
+   * to vote for another candidate for {@code holdOffNanos}. If that field is 0, this method sets it
+   * to the election timeout.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), withStickiness(message)));

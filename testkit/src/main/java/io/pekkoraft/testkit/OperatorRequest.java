@@ -19,7 +19,10 @@ public abstract class OperatorRequest implements ClientRequest {
     this.payload = payload;
   }
 
-  /** Called once with the outcome. This method is not abstract, to keep the released subclasses compatible. */
+  /**
+   * Called once with the outcome. This method is not abstract, to keep the released subclasses
+   * compatible.
+   */
   public void answered(Outcome outcome) {}
 
   /** Returns the outcome, or null while the request is pending. */

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /**
- * A JUnit extension that writes a {@link Picture} of each failed test, or of every test with {@code -Draft.picture=all}. The picture shows the last {@link Cluster} or {@code ApplicationCluster} that the test created, even in a field initializer. To use the extension, add {@code @ExtendWith(PictureExtension.class)} to a class with plain {@code @Test} methods.
+ * A JUnit extension that writes a {@link Picture} of each failed test, or of every test with {@code
+ * -Draft.picture=all}. The picture shows the last {@link Cluster} or {@code ApplicationCluster}
+ * that the test created, even in a field initializer. To use the extension, add
+ * {@code @ExtendWith(PictureExtension.class)} to a class with plain {@code @Test} methods.
  */
 @StableApi
 public final class PictureExtension
@@ -23,7 +26,8 @@ public final class PictureExtension
   }
 
   /**
-   * Starts recording if it has not started yet. Recording normally starts when the test instance is constructed, but JUnit may reuse one instance for several tests.
+   * Starts recording if it has not started yet. Recording normally starts when the test instance is
+   * constructed, but JUnit may reuse one instance for several tests.
    */
   @Override
   public void beforeEach(ExtensionContext context) {

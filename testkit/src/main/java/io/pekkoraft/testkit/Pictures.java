@@ -54,7 +54,8 @@ public final class Pictures {
    * path to the failure. Runs that pass are therefore not slowed down by recording.
    *
    * @param name the name of the picture's file
-   * @param run performs the run, the same way each time. It must pass its simulation to the given consumer before any member starts
+   * @param run performs the run, the same way each time. It must pass its simulation to the given
+   *     consumer before any member starts
    */
   public static <T> T of(String name, Function<Consumer<Simulation>, T> run) {
     return again(

@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class RaftTestKit {
   /**
    * The default settings of the members: a heartbeat every 100 ms, an election timeout of 1 s, and
-   * a snapshot after each KiB of log. Snapshots are this frequent so that even short tests take them and send them to lagging members.
+   * a snapshot after each KiB of log. Snapshots are this frequent so that even short tests take
+   * them and send them to lagging members.
    */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -298,7 +299,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that tolerates lossy serialization of a {@link Replicated} state. By default, a test fails if the state differs after it was serialized and deserialized. Use this option only if that difference cannot affect the command handlers.
+   * Returns a copy that tolerates lossy serialization of a {@link Replicated} state. By default, a
+   * test fails if the state differs after it was serialized and deserialized. Use this option only
+   * if that difference cannot affect the command handlers.
    *
    * @throws IllegalStateException if this kit runs no replicated state
    */

@@ -45,7 +45,8 @@ public final class TypedClient<C, R> {
     }
 
     /**
-     * Returns the outcome, or null while the command is pending. A command is pending for at most 5 s of virtual time.
+     * Returns the outcome, or null while the command is pending. A command is pending for at most 5
+     * s of virtual time.
      */
     public @Nullable Outcome outcome() {
       return operation.outcome();

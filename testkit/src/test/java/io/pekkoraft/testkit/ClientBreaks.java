@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Test cases for {@link InvariantsTest}. Each violates one invariant on clients, state machines or liveness, and is keyed by that invariant's name. */
+/**
+ * Test cases for {@link InvariantsTest}. Each violates one invariant on clients, state machines or
+ * liveness, and is keyed by that invariant's name.
+ */
 final class ClientBreaks {
   private ClientBreaks() {}
 

@@ -27,7 +27,9 @@ class CoordinationMutantsTest {
         mistake, (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some), faults);
   }
 
-  /** Asserts that some seed violates an invariant with the injected bug, and passes without the bug. */
+  /**
+   * Asserts that some seed violates an invariant with the injected bug, and passes without the bug.
+   */
   private static void assertFound(
       String mistake,
       BiConsumer<Long, CoordinationFaults> run,

@@ -105,7 +105,10 @@ class CoordinationScenarioTest {
     }
   }
 
-  /** The leader decides to revoke the lease of an isolated holder, but its command is delayed. Before the command is proposed, the network heals and a new leader renews the lease. */
+  /**
+   * The leader decides to revoke the lease of an isolated holder, but its command is delayed.
+   * Before the command is proposed, the network heals and a new leader renews the lease.
+   */
   static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
     Simulator simulation = world.simulation();

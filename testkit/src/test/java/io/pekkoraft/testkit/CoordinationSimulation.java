@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Simulates singletons and leases in virtual time. The production lease logic runs on machines with drifting clocks. Some of the machines are clients without a member. */
+/**
+ * Simulates singletons and leases in virtual time. The production lease logic runs on machines with
+ * drifting clocks. Some of the machines are clients without a member.
+ */
 final class CoordinationSimulation {
   private final Simulator simulation;
   private final CoordinationFaults faults;
@@ -194,7 +197,10 @@ final class CoordinationSimulation {
     restless = now;
   }
 
-  /** Returns the longest run time of a handler. It is shorter than the handler grace period, even when measured by a clock with the maximum drift. */
+  /**
+   * Returns the longest run time of a handler. It is shorter than the handler grace period, even
+   * when measured by a clock with the maximum drift.
+   */
   long longestHandlerNanos() {
     return 80_000_000;
   }

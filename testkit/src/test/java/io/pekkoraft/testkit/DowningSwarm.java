@@ -33,7 +33,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One random run of the production downing logic, {@link Arbiter} and {@link NodeAgent}, on a simulated coordination group. In addition to the group's usual faults, nodes are frozen, cut off, restarted or manually downed, and some form a second Cluster. The run also imitates restores of the group while nodes keep running. Each restore begins a new epoch. */
+/**
+ * One random run of the production downing logic, {@link Arbiter} and {@link NodeAgent}, on a
+ * simulated coordination group. In addition to the group's usual faults, nodes are frozen, cut off,
+ * restarted or manually downed, and some form a second Cluster. The run also imitates restores of
+ * the group while nodes keep running. Each restore begins a new epoch.
+ */
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
   private static final long SECOND = 1_000_000_000;
@@ -211,7 +216,11 @@ final class DowningSwarm {
     }
   }
 
-  /** Imitates a restore from a backup, which the simulator does not support. Commands undo some or all changes to the table while the arbiters are inactive. The members then restart in a new epoch. */
+  /**
+   * Imitates a restore from a backup, which the simulator does not support. Commands undo some or
+   * all changes to the table while the arbiters are inactive. The members then restart in a new
+   * epoch.
+   */
   private void beginEpoch() {
     isRestoring = true;
     double lost = random.nextBoolean() ? 1 : random.nextDouble();

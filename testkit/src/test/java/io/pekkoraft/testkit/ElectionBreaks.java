@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Test cases for {@link InvariantsTest}. Each violates one invariant on elections, boot ids or leadership, and is keyed by that invariant's name. */
+/**
+ * Test cases for {@link InvariantsTest}. Each violates one invariant on elections, boot ids or
+ * leadership, and is keyed by that invariant's name.
+ */
 final class ElectionBreaks {
   private ElectionBreaks() {}
 

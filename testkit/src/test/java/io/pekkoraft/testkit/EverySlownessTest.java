@@ -22,17 +22,27 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests elections with slow links and disks. Each link delay and flush time is zero, one, two or three election timeouts, and the tests try every combination. Each combination has its own seed, and all invariants are checked. */
+/**
+ * Tests elections with slow links and disks. Each link delay and flush time is zero, one, two or
+ * three election timeouts, and the tests try every combination. Each combination has its own seed,
+ * and all invariants are checked.
+ */
 @Tag("sweep")
 class EverySlownessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final NodeSettings SETTINGS = Cluster.SETTINGS.with(TIMEOUT.dividedBy(4), TIMEOUT);
   private static final int SPEEDS = 4;
 
-  /** The time allowed for electing a leader, in election timeouts. One election round lasts up to 16 timeouts, and each split vote needs another round. */
+  /**
+   * The time allowed for electing a leader, in election timeouts. One election round lasts up to 16
+   * timeouts, and each split vote needs another round.
+   */
   private static final int ELECTION_LIMIT = 300;
 
-  /** The number of election timeouts for which a leader must stay in office. It exceeds the longest election round. */
+  /**
+   * The number of election timeouts for which a leader must stay in office. It exceeds the longest
+   * election round.
+   */
   private static final int TENURE = 17;
 
   /** Varies each member's flush time and each link's delay, and skips symmetric cases. */
@@ -75,7 +85,10 @@ class EverySlownessTest {
     }
   }
 
-  /** With five members, a fast voter can start a new term while the candidate still waits for a slow voter. */
+  /**
+   * With five members, a fast voter can start a new term while the candidate still waits for a slow
+   * voter.
+   */
   @Test
   void five_members_elect_a_leader_and_keep_it() {
     for (int[] speeds : combinations(5)) {
@@ -120,7 +133,10 @@ class EverySlownessTest {
     }
   }
 
-  /** A late answer doubles the length of election rounds. A resumed member answers many expired rounds at once, which must count as only one late answer. */
+  /**
+   * A late answer doubles the length of election rounds. A resumed member answers many expired
+   * rounds at once, which must count as only one late answer.
+   */
   @Test
   void a_burst_of_late_answers_doubles_the_round_length_only_once() {
     for (int timeouts = 0; timeouts < 30; timeouts++) {
@@ -205,7 +221,10 @@ class EverySlownessTest {
       }
     }
 
-    /** Waits for a leader that stays in office. One change of leader is allowed, because an election that is already running may depose the first leader. */
+    /**
+     * Waits for a leader that stays in office. One change of leader is allowed, because an election
+     * that is already running may depose the first leader.
+     */
     SimulatedMember awaitLastingLeader() {
       for (int leaders = 0; leaders < 2; leaders++) {
         must("a leader emerges", ELECTION_LIMIT, this::hasCommittedLeader);

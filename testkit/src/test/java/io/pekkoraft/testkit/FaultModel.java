@@ -13,8 +13,10 @@ final class FaultModel {
   /**
    * A fault and the evidence that it is tested.
    *
-   * @param counters the counters that must each reach a minimum; empty if the fault is not simulated
-   * @param elsewhere for a fault that is not simulated, the tests that cover it or the reason why there are none
+   * @param counters the counters that must each reach a minimum; empty if the fault is not
+   *     simulated
+   * @param elsewhere for a fault that is not simulated, the tests that cover it or the reason why
+   *     there are none
    */
   record Row(String fault, List<Enum<?>> counters, String elsewhere) {}
 

@@ -115,7 +115,9 @@ class HungMemberTest {
         .contains("has yet to restore the snapshot up to entry");
   }
 
-  /** The leader has applied every committed entry, but needs a snapshot to free space in its log. */
+  /**
+   * The leader has applied every committed entry, but needs a snapshot to free space in its log.
+   */
   @Test
   void a_leader_with_a_full_log_hands_over_if_its_snapshot_hangs() {
     String leader = cluster.awaitLeader();

@@ -28,7 +28,10 @@ final class IdentitySwarm {
 
   private static final Duration UNTIL_KNOWN = SECOND.multipliedBy(10);
 
-  /** The time until the others trust the remaining process again. They wait ten election timeouts after the duplicate's last message, and that message may be ten seconds late. */
+  /**
+   * The time until the others trust the remaining process again. They wait ten election timeouts
+   * after the duplicate's last message, and that message may be ten seconds late.
+   */
   private static final Duration UNTIL_TRUSTED = SECOND.multipliedBy(25);
 
   private final SplittableRandom random;
@@ -172,7 +175,10 @@ final class IdentitySwarm {
 
   // --- an older copy
 
-  /** Returns whether all members have recorded this member's restart on disk. Only then do its acknowledgements count. */
+  /**
+   * Returns whether all members have recorded this member's restart on disk. Only then do its
+   * acknowledgements count.
+   */
   private boolean allKnowStartOf(SimulatedMember member) {
     return simulation.nodes().stream()
             .flatMap(node -> node.disk().hardState().starts().stream())
@@ -181,7 +187,10 @@ final class IdentitySwarm {
         == simulation.nodes().size();
   }
 
-  /** Restarts the other members, so that they can detect the old copy only from the restarts recorded on their disks. */
+  /**
+   * Restarts the other members, so that they can detect the old copy only from the restarts
+   * recorded on their disks.
+   */
   private void restartAllOthers(SimulatedMember member) {
     List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(member);

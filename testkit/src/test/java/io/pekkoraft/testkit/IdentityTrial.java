@@ -3,7 +3,10 @@ package io.pekkoraft.testkit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed of {@link IdentitySwarm} for a mutation test. {@code Trial} loads this class by name. */
+/**
+ * Runs one seed of {@link IdentitySwarm} for a mutation test. {@code Trial} loads this class by
+ * name.
+ */
 public final class IdentityTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {

@@ -102,7 +102,10 @@ class InterruptedFetchTest {
     awaitCaughtUp();
   }
 
-  /** The group cannot commit until the fetching member catches up, so the leader must rewrite its snapshot without any new command. */
+  /**
+   * The group cannot commit until the fetching member catches up, so the leader must rewrite its
+   * snapshot without any new command.
+   */
   @Test
   void an_unreadable_file_is_replaced_when_nobody_else_has_one() {
     cluster.crash(source);

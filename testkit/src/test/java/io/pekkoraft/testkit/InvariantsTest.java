@@ -111,7 +111,10 @@ class InvariantsTest {
     assertThat(new TreeSet<>(BREAKS.keySet())).isEqualTo(stated);
   }
 
-  /** An invariant that several checkers need must be implemented once, in the package {@code safety}. */
+  /**
+   * An invariant that several checkers need must be implemented once, in the package {@code
+   * safety}.
+   */
   @Test
   void each_numbered_invariant_is_stated_in_one_file() throws IOException {
     Pattern numbered = Pattern.compile("\"(I\\d+ [^\"]+)\"");

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects bugs that are visible to clients, and expects one of two checks to catch each. "The search" checks the clients' history for linearizability. "The order of commits" is {@link KeyValueOracle}, which replays the committed commands and compares the replies. */
+/**
+ * Injects bugs that are visible to clients, and expects one of two checks to catch each. "The
+ * search" checks the clients' history for linearizability. "The order of commits" is {@link
+ * KeyValueOracle}, which replays the committed commands and compares the replies.
+ */
 @Tag("mutants")
 class KeyValueMutantsTest {
   private static final int SEEDS = 20;

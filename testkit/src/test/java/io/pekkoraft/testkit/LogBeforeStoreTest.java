@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member must flush its log before it commits its store, because recovery from a single member needs a log that is not behind the store. The member briefly pauses applying commands while it waits for that flush. */
+/**
+ * A member must flush its log before it commits its store, because recovery from a single member
+ * needs a log that is not behind the store. The member briefly pauses applying commands while it
+ * waits for that flush.
+ */
 @Tag("slow")
 class LogBeforeStoreTest {
   private static final int SNAPSHOT_EVERY = 50;

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Test cases for {@link InvariantsTest}. Each violates one invariant on logs, snapshots or size limits, and is keyed by that invariant's name. */
+/**
+ * Test cases for {@link InvariantsTest}. Each violates one invariant on logs, snapshots or size
+ * limits, and is keyed by that invariant's name.
+ */
 final class LogBreaks {
   private LogBreaks() {}
 

@@ -55,7 +55,10 @@ class MembershipTest {
     assertThat(cluster.status("d").reason()).contains("removed");
   }
 
-  /** Every intermediate configuration must mark the member as a learner, because a new leader that takes over midway has no other way to know that. */
+  /**
+   * Every intermediate configuration must mark the member as a learner, because a new leader that
+   * takes over midway has no other way to know that.
+   */
   @Test
   void a_learner_that_lost_its_disk_stays_a_learner_throughout_its_readmission() {
     String leader = cluster.awaitLeader();

@@ -16,7 +16,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which state machine version applies a new group's first command. The leader holds commands back for a limited time, until it knows which versions all founders support. */
+/**
+ * Tests which state machine version applies a new group's first command. The leader holds commands
+ * back for a limited time, until it knows which versions all founders support.
+ */
 final class NewGroupVersionTest {
   private static final byte[] COMMAND = {1};
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

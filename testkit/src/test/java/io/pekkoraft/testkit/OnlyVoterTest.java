@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests a leader that must fetch the state from a learner. As the only voter, it cannot transfer its leadership first. */
+/**
+ * Tests a leader that must fetch the state from a learner. As the only voter, it cannot transfer
+ * its leadership first.
+ */
 class OnlyVoterTest {
   private final Simulator simulation = CheckedSimulator.of(1, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class PartialPartition {
   private static final int SECONDS = 60;
 
-  /** The wait before the links are cut. It lets delayed timers from earlier faults fire, and their messages arrive. */
+  /**
+   * The wait before the links are cut. It lets delayed timers from earlier faults fire, and their
+   * messages arrive.
+   */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
   private final Simulator simulation;

@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a {@link Picture}, the HTML diagram of a simulation, matches the events that occurred. */
+/**
+ * Checks that a {@link Picture}, the HTML diagram of a simulation, matches the events that
+ * occurred.
+ */
 @Tag("slow")
 class PictureTest {
   private static final String WHERE = "picture: ";

@@ -101,7 +101,9 @@ record Plan(
     return seed % 8 != 7 && !hasFixedMembers(seed);
   }
 
-  /** Returns whether members repeatedly lose their disks and rejoin in the seed's run, as in most. */
+  /**
+   * Returns whether members repeatedly lose their disks and rejoin in the seed's run, as in most.
+   */
   private static boolean losesDisks(long seed) {
     return seed % 8 != 4 && !hasFixedMembers(seed);
   }
@@ -115,7 +117,10 @@ record Plan(
     return losesDisks(seed) && steps.stream().anyMatch(step -> LOSSES.contains(step.kind()));
   }
 
-  /** Returns whether a step may depose the leader. Runs with an autopilot drop most such steps, because each new leader restarts the wait for an absent member. */
+  /**
+   * Returns whether a step may depose the leader. Runs with an autopilot drop most such steps,
+   * because each new leader restarts the wait for an absent member.
+   */
   private static boolean deposes(StepKind kind) {
     return kind == StepKind.TRANSFER || (kind.isFault() && kind != StepKind.WEATHER);
   }

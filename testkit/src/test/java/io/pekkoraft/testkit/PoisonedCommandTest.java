@@ -216,7 +216,10 @@ class PoisonedCommandTest {
     }
   }
 
-  /** A skip needs a majority whose snapshots do not include the command. Here, the leader and the isolated member form that majority. */
+  /**
+   * A skip needs a majority whose snapshots do not include the command. Here, the leader and the
+   * isolated member form that majority.
+   */
   @Test
   void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
     String leader = cluster.awaitLeader();

@@ -50,7 +50,10 @@ final class SessionClients {
     return seed % ONE_OF == 0 || seed % ONE_OF_WITH_TIMERS == 0 || besideReaders(seed);
   }
 
-  /** Returns true for a quarter of the seeds that have continuous reads. These seeds also get sessions and timers. */
+  /**
+   * Returns true for a quarter of the seeds that have continuous reads. These seeds also get
+   * sessions and timers.
+   */
   private static boolean besideReaders(long seed) {
     return Plan.reads(seed) && seed % 32 == 30;
   }

@@ -7,7 +7,10 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A second process briefly runs on a copy of a member's data, and the peers mistake it for a restart of that member. The original process keeps running throughout. */
+/**
+ * A second process briefly runs on a copy of a member's data, and the peers mistake it for a
+ * restart of that member. The original process keeps running throughout.
+ */
 class ShortLivedCopyTest {
   private final Cluster cluster = Cluster.of(3);
 

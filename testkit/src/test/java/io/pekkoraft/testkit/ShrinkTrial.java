@@ -5,7 +5,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed for a mutation test, and shrinks the run if it fails. {@code Trial} loads this class by name. */
+/**
+ * Runs one seed for a mutation test, and shrinks the run if it fails. {@code Trial} loads this
+ * class by name.
+ */
 public final class ShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(9);
 

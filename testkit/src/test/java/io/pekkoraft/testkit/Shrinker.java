@@ -199,7 +199,10 @@ final class Shrinker {
     }
   }
 
-  /** Tries only the last steps, right after the first election and with many different random delays. An earlier step may seem necessary only because removing it changes the later delays. */
+  /**
+   * Tries only the last steps, right after the first election and with many different random
+   * delays. An earlier step may seem necessary only because removing it changes the later delays.
+   */
   private void lastStepsAlone() {
     Plan plan = best.plan();
     int all = plan.steps().size();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the production {@link NodeAgent} of one process on a model of Pekko Cluster. The model gossips the membership, and removes a downed node without waiting for the others to agree. */
+/**
+ * Runs the production {@link NodeAgent} of one process on a model of Pekko Cluster. The model
+ * gossips the membership, and removes a downed node without waiting for the others to agree.
+ */
 final class SimulatedClusterNode implements ClusterPort {
   private enum Status {
     MEMBER,
@@ -92,7 +95,10 @@ final class SimulatedClusterNode implements ClusterPort {
     return handledNanos;
   }
 
-  /** Returns whether the node still runs its work, although no process pause prevented it from stopping. */
+  /**
+   * Returns whether the node still runs its work, although no process pause prevented it from
+   * stopping.
+   */
   boolean hasFailedToStop() {
     return hasWork && !machine.isPaused() && machine.pausedNanos() < handledNanos;
   }

@@ -3,7 +3,9 @@ package io.pekkoraft.testkit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed of {@link FaultSwarm} for a mutation test. {@code Trial} loads this class by name. */
+/**
+ * Runs one seed of {@link FaultSwarm} for a mutation test. {@code Trial} loads this class by name.
+ */
 public final class SwarmTrial implements LongFunction<@Nullable String> {
   /** Stops a mutant that never terminates. A correct run needs far fewer events. */
   private static final long MAX_EVENTS = 2_000_000;

@@ -64,7 +64,12 @@ public final class AwaitedGroups {
     return List.copyOf(held);
   }
 
-  /** Whether a new version of the application is adding this member's group. The process is ready without such a group, because the group can form only after the rollout, and the rollout waits for readiness. After a lost disk, a member also waits for its group to be formed. To rule that case out, the data directory must already hold another group that runs on all processes. */
+  /**
+   * Whether a new version of the application is adding this member's group. The process is ready
+   * without such a group, because the group can form only after the rollout, and the rollout waits
+   * for readiness. After a lost disk, a member also waits for its group to be formed. To rule that
+   * case out, the data directory must already hold another group that runs on all processes.
+   */
   public boolean isBeingAdded(LocalMember member, LocalGroups groups) {
     if (!member.waitsForInit() || held.contains(member.identity().group())) {
       return false;

@@ -9,7 +9,12 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Starts the extension with the actor system if a system service, downing or development mode is enabled, and does nothing otherwise. It is always registered, in {@code reference.conf}. In any other file, an addition to Pekko's list of extensions would depend on how the application resolves its configuration. */
+/**
+ * Starts the extension with the actor system if a system service, downing or development mode is
+ * enabled, and does nothing otherwise. It is always registered, in {@code reference.conf}. In any
+ * other file, an addition to Pekko's list of extensions would depend on how the application
+ * resolves its configuration.
+ */
 @InternalApi
 public final class EarlyStart extends ExtensionId<Extension> {
   private static final EarlyStart INSTANCE = new EarlyStart();

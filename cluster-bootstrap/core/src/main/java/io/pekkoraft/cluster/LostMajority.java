@@ -218,7 +218,10 @@ public final class LostMajority implements AutoCloseable {
     return lines;
   }
 
-  /** Returns the journal partitions that no survivor has. An application's group may be named like a partition, so a name counts only if its journal has a store or a placement group. */
+  /**
+   * Returns the journal partitions that no survivor has. An application's group may be named like a
+   * partition, so a name counts only if its journal has a store or a placement group.
+   */
   private List<String> missingPartitions(List<String> names) {
     Set<String> journals =
         names.stream()

@@ -141,12 +141,14 @@ public abstract class PekkoRaft implements Extension {
   /**
    * Forms the groups that the processes in {@code pekko-raft.node.members} have started and are
    * waiting for, as {@code raft init} does. That includes the replicated journal and the
-   * coordination group. Processes with {@code pekko-raft.node.join = true} never form these groups automatically.
+   * coordination group. Processes with {@code pekko-raft.node.join = true} never form these groups
+   * automatically.
    *
    * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Do not
-   * call it on every start of a process</b>, because it would then form empty groups after a loss of
-   * disks. A group is left as it is if one of the listed processes already runs it. A journal is formed even
-   * if backups of an earlier one exist, and this process then logs a warning that names them.
+   * call it on every start of a process</b>, because it would then form empty groups after a loss
+   * of disks. A group is left as it is if one of the listed processes already runs it. A journal is
+   * formed even if backups of an earlier one exist, and this process then logs a warning that names
+   * them.
    *
    * @param timeout how long to wait until all listed processes have started the same groups, and
    *     those are formed
@@ -317,7 +319,9 @@ public abstract class PekkoRaft implements Extension {
    * Removes a member from every group of this process, as {@code raft remove} does for one group. A
    * process may remove itself. A group that has no member of this id is reported as unchanged.
    *
-   * <p>If the journal uses partition placement, retire the node first. If the node still stores a partition that this process has no member of, nothing is changed, and the report names that partition.
+   * <p>If the journal uses partition placement, retire the node first. If the node still stores a
+   * partition that this process has no member of, nothing is changed, and the report names that
+   * partition.
    *
    * @return the result in each group; see {@link #promoteMember(String)}
    */
@@ -330,7 +334,10 @@ public abstract class PekkoRaft implements Extension {
     throw new UnsupportedOperationException(getClass().getName() + " changes no members");
   }
 
-  /** Returns the request timeout. This default is for test stand-ins, which have no actor system to read it from. */
+  /**
+   * Returns the request timeout. This default is for test stand-ins, which have no actor system to
+   * read it from.
+   */
   Duration requestTimeout() {
     return RequestTimeout.of(ConfigFactory.defaultReference());
   }

@@ -84,7 +84,12 @@ final class ProcessHealth {
     return groups.stream().map(GroupHealth::health).reduce(RaftHealth.GOOD, RaftHealth::and);
   }
 
-  /** Checks that all awaited groups have started. Some system groups start on first use, but an application might use them only after the process is ready. So this method starts them itself. It waits until no other group is missing, because the application has bound its metrics by then. */
+  /**
+   * Checks that all awaited groups have started. Some system groups start on first use, but an
+   * application might use them only after the process is ready. So this method starts them itself.
+   * It waits until no other group is missing, because the application has bound its metrics by
+   * then.
+   */
   private RaftHealth startupHealth() {
     Set<String> started = groups.byName().keySet();
     List<String> missing = awaited.missing(started);

@@ -51,7 +51,11 @@ final class ProcessMembership {
   private final List<String> held;
   private final TimeAndChance time;
 
-  /** The minimum timeout of an attempt that may wait for lagging members. If they do not catch up, the leader rejects the change at its first heartbeat in the last tenth of the timeout. This minimum makes that tenth two heartbeats long, so that the rejection arrives before the timeout. */
+  /**
+   * The minimum timeout of an attempt that may wait for lagging members. If they do not catch up,
+   * the leader rejects the change at its first heartbeat in the last tenth of the timeout. This
+   * minimum makes that tenth two heartbeats long, so that the rejection arrives before the timeout.
+   */
   private final Duration shortestWaitForMembers;
 
   /**

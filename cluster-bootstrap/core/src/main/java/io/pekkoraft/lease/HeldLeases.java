@@ -13,7 +13,10 @@ import org.apache.pekko.actor.Extension;
  * because a holder that is cut off can detect the expiry only by its own clock.
  */
 final class HeldLeases implements Extension {
-  /** The polling interval. It is well below the grace period between an expiry and the next grant, so that the holder usually learns of the loss before another owner gets the lease. */
+  /**
+   * The polling interval. It is well below the grace period between an expiry and the next grant,
+   * so that the holder usually learns of the loss before another owner gets the lease.
+   */
   private static final Duration INTERVAL = Duration.ofMillis(25);
 
   private static final Id ID = new Id();

@@ -145,7 +145,8 @@ public final class RaftLease extends Lease {
    *
    * @param leaseLost called at most once, with the cause, if the lease ends other than by {@link
    *     #release}. If the lease is already held, this callback replaces the previous one. It is
-   *     called only after the stage has completed with true. It also waits for the stage's own callbacks, but for at most a tenth of the time to live
+   *     called only after the stage has completed with true. It also waits for the stage's own
+   *     callbacks, but for at most a tenth of the time to live
    * @return a stage with true if the lease is held, even if it was held before, or with false if it
    *     is certainly not held. The stage fails with a {@link LeaseTimeoutException} if the result
    *     is unknown; a lease that is granted later is then released automatically
@@ -185,7 +186,10 @@ public final class RaftLease extends Lease {
     return forCaller(result);
   }
 
-  /** Returns a stage that completes on the callback dispatcher, so that the caller's code cannot delay the renewal of leases. */
+  /**
+   * Returns a stage that completes on the callback dispatcher, so that the caller's code cannot
+   * delay the renewal of leases.
+   */
   private CompletionStage<Boolean> forCaller(CompletableFuture<Boolean> result) {
     return result.minimalCompletionStage().whenCompleteAsync((value, failure) -> {}, callbacks);
   }

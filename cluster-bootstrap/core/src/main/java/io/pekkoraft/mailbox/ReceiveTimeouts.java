@@ -23,7 +23,10 @@ final class ReceiveTimeouts {
   /** The latest timeout, until a message resets it. */
   private volatile @Nullable Envelope due;
 
-  /** Whether the actor is known to use a receive timeout. If not, no timeout message is skipped, because the application may have sent it. */
+  /**
+   * Whether the actor is known to use a receive timeout. If not, no timeout message is skipped,
+   * because the application may have sent it.
+   */
   private boolean isInUse;
 
   ReceiveTimeouts(ActorRef owner) {

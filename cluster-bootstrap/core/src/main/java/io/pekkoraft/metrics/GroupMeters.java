@@ -88,7 +88,8 @@ final class GroupMeters implements NodeObserver {
     this.answered = timer("answered");
     this.lacks =
         MultiGauge.builder(PREFIX + "member.lacks")
-            .description("Entries that a member may not have on disk yet, as far as its leader knows")
+            .description(
+                "Entries that a member may not have on disk yet, as far as its leader knows")
             .tags(tags)
             .register(registry);
     this.answers =
@@ -132,7 +133,8 @@ final class GroupMeters implements NodeObserver {
   private void registerGauges() {
     gauge("leads", "1 if the member leads", s -> s.role() == RaftStatus.Role.LEADER ? 1 : 0);
     gauge("has.leader", "1 if the member knows a leader", s -> s.leader() == null ? 0 : 1);
-    gauge("well", "0 while the member's status reports a problem", s -> s.reason().isEmpty() ? 1 : 0);
+    gauge(
+        "well", "0 while the member's status reports a problem", s -> s.reason().isEmpty() ? 1 : 0);
     gauge("asleep", "1 while the member of an idle group sleeps", s -> asleep ? 1 : 0);
     gauge("term", "Its term", RaftStatus::term);
     gauge("index.committed", "The last entry known to be committed", RaftStatus::commitIndex);

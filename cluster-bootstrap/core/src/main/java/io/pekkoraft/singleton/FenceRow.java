@@ -29,7 +29,10 @@ final class FenceRow {
   private static final String SELECT = "SELECT token" + FROM;
   private static final String INSERT = "INSERT INTO pekko_raft_fence (token, name) VALUES (?, ?)";
 
-  /** Updates the row only if the token is greater, because a needless update would make the current instance's repeatable-read transactions fail. */
+  /**
+   * Updates the row only if the token is greater, because a needless update would make the current
+   * instance's repeatable-read transactions fail.
+   */
   private static final String RAISE =
       "UPDATE pekko_raft_fence SET token = ? WHERE name = ? AND token < ?";
 
@@ -38,7 +41,10 @@ final class FenceRow {
 
   private static final List<String> EXISTS = List.of("23505", "42P07", "42710", "42S01");
 
-  /** The SQL for locking a row, and for asking whether the transaction has written. Only the database knows whether a query or a procedure has written. */
+  /**
+   * The SQL for locking a row, and for asking whether the transaction has written. Only the
+   * database knows whether a query or a procedure has written.
+   */
   private enum Dialect {
     POSTGRESQL("txid_current_if_assigned() IS NOT NULL", " FOR SHARE"),
     H2(

@@ -61,7 +61,10 @@ public final class Fenced {
   }
 
   /**
-   * Gives an actor a new token from the coordination group at each start. The actor's messages wait until the token arrives. With {@code pekko-raft-cluster.conf}, a sharded entity, a daemon process or a singleton has a greater token than every instance that it replaces, however long the old instance was frozen.
+   * Gives an actor a new token from the coordination group at each start. The actor's messages wait
+   * until the token arrives. With {@code pekko-raft-cluster.conf}, a sharded entity, a daemon
+   * process or a singleton has a greater token than every instance that it replaces, however long
+   * the old instance was frozen.
    *
    * @param factory creates the actor's behavior from the token
    */

@@ -44,7 +44,10 @@ final class FencedConnection {
   private boolean inTransaction;
   private boolean hasUpdated;
 
-  /** Whether a Blob or Clob was handed out. It can begin a transaction and write, without this class seeing the call. */
+  /**
+   * Whether a Blob or Clob was handed out. It can begin a transaction and write, without this class
+   * seeing the call.
+   */
   private volatile boolean gaveLargeObject;
 
   private FencedConnection(Connection connection, FenceRow row) {

@@ -24,7 +24,9 @@ final class MinimumMembers {
   }
 
   /**
-   * Runs the action once this node is {@code Up} or {@code WeaklyUp}. Both states show that the minimum is reached. {@code WeaklyUp} must count, because without a downing provider new nodes remain in that state after another node has crashed.
+   * Runs the action once this node is {@code Up} or {@code WeaklyUp}. Both states show that the
+   * minimum is reached. {@code WeaklyUp} must count, because without a downing provider new nodes
+   * remain in that state after another node has crashed.
    */
   static Behavior<ClusterEvent.MemberEvent> await(Runnable action) {
     return Behaviors.setup(

@@ -45,7 +45,10 @@ import org.slf4j.LoggerFactory;
 public final class RaftSingleton implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
 
-  /** Used instead of the default dispatcher, which the application may keep busy. Pekko's singletons do the same. */
+  /**
+   * Used instead of the default dispatcher, which the application may keep busy. Pekko's singletons
+   * do the same.
+   */
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 
   private final ActorSystem<?> system;

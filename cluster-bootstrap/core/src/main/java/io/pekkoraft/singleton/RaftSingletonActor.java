@@ -15,7 +15,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 @StableApi
 public final class RaftSingletonActor<M> {
-  /** The maximum length of a name. It is limited because the name is part of actor paths and is sent with every heartbeat. */
+  /**
+   * The maximum length of a name. It is limited because the name is part of actor paths and is sent
+   * with every heartbeat.
+   */
   static final int LONGEST_NAME = 200;
 
   private final Function<FencingToken, Behavior<M>> factory;
@@ -111,7 +114,11 @@ public final class RaftSingletonActor<M> {
     return settings;
   }
 
-  /** Returns a behavior that calls the application's factory when the instance starts. An {@link Error} from the factory is wrapped, because Pekko treats some errors, such as a missing class, as fatal for the process. */
+  /**
+   * Returns a behavior that calls the application's factory when the instance starts. An {@link
+   * Error} from the factory is wrapped, because Pekko treats some errors, such as a missing class,
+   * as fatal for the process.
+   */
   Behavior<M> behavior(long token) {
     return Behaviors.setup(
         context ->

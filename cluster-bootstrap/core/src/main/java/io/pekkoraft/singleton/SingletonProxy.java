@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 final class SingletonProxy extends UntypedAbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(SingletonProxy.class);
 
-  /** The number of backlog messages in a batch. It is small because all singletons of a process share Artery's send queue, which holds 3,072 messages by default. */
+  /**
+   * The number of backlog messages in a batch. It is small because all singletons of a process
+   * share Artery's send queue, which holds 3,072 messages by default.
+   */
   private static final int BATCH = 200;
 
   /** Distinguishes the replies to this proxy from those that the application has requested. */
@@ -45,7 +48,10 @@ final class SingletonProxy extends UntypedAbstractActor {
   /** The location of the instance, as the session reports it. */
   record Located(Optional<Session.Location> location) {}
 
-  /** Sent by a local {@link Tenure}, the parent of an instance, before the session can report the instance's location. */
+  /**
+   * Sent by a local {@link Tenure}, the parent of an instance, before the session can report the
+   * instance's location.
+   */
   record Started(long token, InstanceQueue queue) implements NoSerializationVerificationNeeded {}
 
   /** Sent when a tenure of this process accepts no more messages. */

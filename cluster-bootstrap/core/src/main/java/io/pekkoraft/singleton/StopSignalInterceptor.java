@@ -9,7 +9,10 @@ import org.apache.pekko.actor.typed.internal.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Stops an instance that has no stop message, unless its behavior handles the stop signal. A persistent behavior handles the signal in order to empty its stash before it stops. A behavior with a catch-all signal handler also handles it, but never stops. This class reports each reply from Pekko Persistence, so that the {@link Tenure} can tell the two cases apart.
+ * Stops an instance that has no stop message, unless its behavior handles the stop signal. A
+ * persistent behavior handles the signal in order to empty its stash before it stops. A behavior
+ * with a catch-all signal handler also handles it, but never stops. This class reports each reply
+ * from Pekko Persistence, so that the {@link Tenure} can tell the two cases apart.
  */
 final class StopSignalInterceptor extends BehaviorInterceptor<Object, Object> {
   private final ActorRef<Object> tenure;

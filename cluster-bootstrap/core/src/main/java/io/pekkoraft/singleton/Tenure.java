@@ -26,7 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * message cannot reach a later instance by accident. The tenure passes messages to the {@link
  * InstanceQueue}, or to this process's proxy once the queue is closed.
  *
- * <p>A stopping instance gets no more messages through a proxy, because a proxy cannot tell a reply from new work. An instance without a stop message is stopped by force if it makes no progress, because a rebalancing would otherwise never end.
+ * <p>A stopping instance gets no more messages through a proxy, because a proxy cannot tell a reply
+ * from new work. An instance without a stop message is stopped by force if it makes no progress,
+ * because a rebalancing would otherwise never end.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
@@ -244,7 +246,11 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  /** Schedules a check that a stopping instance makes progress. The interval starts again after a pause. An instance with a stop message is never checked, because it may be waiting for a future or a child whose progress is not visible here. */
+  /**
+   * Schedules a check that a stopping instance makes progress. The interval starts again after a
+   * pause. An instance with a stop message is never checked, because it may be waiting for a future
+   * or a child whose progress is not visible here.
+   */
   private void scheduleProgressCheck() {
     if (isDraining && !paused) {
       long phaseNanos =

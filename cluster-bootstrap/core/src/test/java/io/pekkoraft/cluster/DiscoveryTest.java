@@ -76,7 +76,10 @@ class DiscoveryTest {
     }
   }
 
-  /** Only the leader can refuse a join, but a duplicate of the leader never contacts it, because they share an id. So address discovery has to detect the duplicate. */
+  /**
+   * Only the leader can refuse a join, but a duplicate of the leader never contacts it, because
+   * they share an id. So address discovery has to detect the duplicate.
+   */
   @Test
   void a_duplicate_of_the_leader_is_refused_even_after_it_has_begun_to_rejoin() {
     try (Systems systems = new Systems(temp, "a", "b", "twin")) {

@@ -13,7 +13,10 @@ import org.apache.pekko.remote.PhiAccrualFailureDetector;
  * busy machine, the short times of {@link StockSystems} would otherwise down a node that starts.
  */
 public final class FaultDetector extends PhiAccrualFailureDetector {
-  /** The actor systems in which a fault was caused. A detector can identify its system only by the event stream. */
+  /**
+   * The actor systems in which a fault was caused. A detector can identify its system only by the
+   * event stream.
+   */
   private static final Set<EventStream> WITH_FAULTS =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 

@@ -22,7 +22,10 @@ import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.RemoteTransport;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
-/** Runs several actor systems in one JVM, as a Pekko Cluster over Artery. The first three host the coordination group. Links between the systems can be cut. */
+/**
+ * Runs several actor systems in one JVM, as a Pekko Cluster over Artery. The first three host the
+ * coordination group. Links between the systems can be cut.
+ */
 @SuppressWarnings("deprecation") // Artery's test mode uses the commands of classic remoting.
 public final class StockSystems implements AutoCloseable {
   private static final String NAME = "stock";

@@ -59,7 +59,8 @@ class BusyClientsTest {
   }
 
   /**
-   * The test delivers at most 1,200 messages a second to each member. Without throttling, the clients would send each member 4,000 polls a second.
+   * The test delivers at most 1,200 messages a second to each member. Without throttling, the
+   * clients would send each member 4,000 polls a second.
    */
   @Test
   void polls_do_not_crowd_out_requests() {

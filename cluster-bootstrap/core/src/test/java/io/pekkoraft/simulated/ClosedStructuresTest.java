@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@code RaftStructures} after it is closed, its remote client is closed, or its member stops.
+ * Tests {@code RaftStructures} after it is closed, its remote client is closed, or its member
+ * stops.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

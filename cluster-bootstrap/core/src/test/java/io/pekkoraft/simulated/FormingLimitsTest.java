@@ -120,7 +120,8 @@ class FormingLimitsTest {
   }
 
   /**
-   * Rejoining is intended: {@code join} and an empty disk are how an operator brings a removed member back.
+   * Rejoining is intended: {@code join} and an empty disk are how an operator brings a removed
+   * member back.
    */
   @Test
   void a_removed_founder_rejoins_only_after_its_disk_is_wiped() {

@@ -218,7 +218,8 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_clients_structures_keep_working_after_a_restore_unless_bound_to_the_old_epoch(@TempDir Path files) {
+  void a_clients_structures_keep_working_after_a_restore_unless_bound_to_the_old_epoch(
+      @TempDir Path files) {
     start("");
     Backup backup = new Backup(cluster, "a", member("a"), files);
     RaftClient view = distant.inEpoch(distant.epoch());

@@ -188,7 +188,8 @@ class IdleClientGuaranteesTest {
   }
 
   /**
-   * According to the manual, sleeping clients follow a moved group as long as one of its old processes still runs. That process's member may be stopped or deleted.
+   * According to the manual, sleeping clients follow a moved group as long as one of its old
+   * processes still runs. That process's member may be stopped or deleted.
    */
   @ParameterizedTest
   @ValueSource(strings = {"run", "stop", "are deleted"})

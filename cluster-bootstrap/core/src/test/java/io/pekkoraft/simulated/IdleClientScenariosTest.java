@@ -39,7 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests idle ("resting") remote clients together with sessions, locks, membership changes and credits. Credits limit the pending requests of all clients in a process.
+ * Tests idle ("resting") remote clients together with sessions, locks, membership changes and
+ * credits. Credits limit the pending requests of all clients in a process.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

@@ -163,7 +163,10 @@ class IdleClientsTest {
     cluster.elapse(Duration.ofSeconds(5));
   }
 
-  /** The first command has no session, so it would be indeterminate if the client sent it to a lost leader. */
+  /**
+   * The first command has no session, so it would be indeterminate if the client sent it to a lost
+   * leader.
+   */
   @ParameterizedTest
   @EnumSource(Event.class)
   void the_first_request_of_an_idle_client_is_served_at_once_in_the_current_epoch(Event event) {

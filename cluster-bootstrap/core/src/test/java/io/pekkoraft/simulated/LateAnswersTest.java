@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A group elects a leader although pre-vote replies arrive late, and its elections have to queue behind those of other groups.
+ * A group elects a leader although pre-vote replies arrive late, and its elections have to queue
+ * behind those of other groups.
  */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {

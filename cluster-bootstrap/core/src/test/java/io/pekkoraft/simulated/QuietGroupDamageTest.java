@@ -91,7 +91,9 @@ class QuietGroupDamageTest {
     assertThat(write).isInstanceOf(Outcome.Committed.class);
   }
 
-  /** The damage also hits events of the busy group's log, but compaction has already deleted them. */
+  /**
+   * The damage also hits events of the busy group's log, but compaction has already deleted them.
+   */
   @Test
   void a_member_that_lost_only_its_formation_events_still_votes_after_a_restart() {
     start("automatic");

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The remote clients of a process share {@code pekko-raft.total-max-requests} credits. Each pending request takes one credit. */
+/**
+ * The remote clients of a process share {@code pekko-raft.total-max-requests} credits. Each pending
+ * request takes one credit.
+ */
 @ExtendWith(QuietLog.class)
 class RemoteClientCreditsTest {
   private static final byte[] ADD = Tallies.bytes("add");

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 class SilentCoordinatorTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** An outage that is longer than three pings, so that the process starts to look for another coordinator. */
+  /**
+   * An outage that is longer than three pings, so that the process starts to look for another
+   * coordinator.
+   */
   private static final Duration MOMENT = Duration.ofMillis(300);
 
   private final Logger logger =

@@ -21,7 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Draws the timeline of an application with a bug, as shown in {@code docs/pictures/old-instance.png}. */
+/**
+ * Draws the timeline of an application with a bug, as shown in {@code
+ * docs/pictures/old-instance.png}.
+ */
 @ExtendWith(QuietLog.class)
 class SingletonPictureTest {
   private static final String PICTURE = "a-job-left-behind";

@@ -63,7 +63,8 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * The reported age of a follower's state does not change during sleep. If the follower fell asleep with a stale state, it would therefore stay unready.
+   * The reported age of a follower's state does not change during sleep. If the follower fell
+   * asleep with a stale state, it would therefore stay unready.
    */
   @Test
   void a_follower_whose_replies_were_late_is_ready_while_it_sleeps() {
@@ -408,7 +409,8 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * The woken follower asks for pre-votes, and its request reaches the other follower before the leader's next heartbeat does.
+   * The woken follower asks for pre-votes, and its request reaches the other follower before the
+   * leader's next heartbeat does.
    */
   @Test
   void a_follower_whose_wake_up_is_lost_does_not_depose_the_leader() {

@@ -193,7 +193,10 @@ class SleepingFormationTest extends SleepFixture {
     assertThat(sendersTo("a", MembersReply.class)).contains("c");
   }
 
-  /** Only the leader is connected to the founder, so follower c cannot notice when the founder goes away. */
+  /**
+   * Only the leader is connected to the founder, so follower c cannot notice when the founder goes
+   * away.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void a_follower_without_a_connection_to_the_founder_announces_the_group_in_time(int seed) {

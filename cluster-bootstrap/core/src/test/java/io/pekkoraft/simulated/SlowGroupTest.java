@@ -35,7 +35,8 @@ class SlowGroupTest extends SleepFixture {
   }
 
   /**
-   * The candidate must wait for a slow voter instead of starting a new term. Each new term cancels the vote that the voter is still writing, so the voter would never answer.
+   * The candidate must wait for a slow voter instead of starting a new term. Each new term cancels
+   * the vote that the voter is still writing, so the voter would never answer.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})

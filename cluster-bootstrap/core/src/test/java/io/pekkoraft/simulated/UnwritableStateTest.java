@@ -114,7 +114,8 @@ final class UnwritableStateTest {
   }
 
   /**
-   * With b down, the repairing command cannot be committed without c. Member c must therefore catch up from the last good snapshot and the log after it.
+   * With b down, the repairing command cannot be committed without c. Member c must therefore catch
+   * up from the last good snapshot and the log after it.
    */
   @ParameterizedTest
   @CsvSource({"2000", "1"})

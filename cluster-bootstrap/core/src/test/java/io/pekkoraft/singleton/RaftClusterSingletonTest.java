@@ -166,7 +166,10 @@ class RaftClusterSingletonTest {
         .init(SingletonActor.of(counter(), name).withSettings(settings));
   }
 
-  /** Detects changes in a Pekko upgrade, because Pekko does not officially support replacing {@code ClusterSingleton}. */
+  /**
+   * Detects changes in a Pekko upgrade, because Pekko does not officially support replacing {@code
+   * ClusterSingleton}.
+   */
   @Test
   void pekkos_singleton_classes_have_the_expected_methods_and_fields() {
     assertThat(

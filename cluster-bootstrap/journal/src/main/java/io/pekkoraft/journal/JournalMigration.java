@@ -96,7 +96,10 @@ public final class JournalMigration {
     return this;
   }
 
-  /** Lets an import continue if the source has no data for some listed ids. The report names those ids. */
+  /**
+   * Lets an import continue if the source has no data for some listed ids. The report names those
+   * ids.
+   */
   public JournalMigration allowMissingIds() {
     this.allowsMissingIds = true;
     return this;
@@ -131,7 +134,9 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into an unused replicated journal, and compares the copy with the source. Once copying has begun, the journal rejects the application's requests until an import succeeds. After a failure, call this method again.
+   * Copies everything into an unused replicated journal, and compares the copy with the source.
+   * Once copying has begun, the journal rejects the application's requests until an import
+   * succeeds. After a failure, call this method again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the import is refused, fails or finds a
    *     difference
@@ -143,8 +148,9 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into empty plug-ins, and compares the copy with the source. The replicated journal refuses
-   * writes from then on, until {@link #unlock}. After a failure, call this method again.
+   * Copies everything into empty plug-ins, and compares the copy with the source. The replicated
+   * journal refuses writes from then on, until {@link #unlock}. After a failure, call this method
+   * again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the export is refused, fails or finds a
    *     difference

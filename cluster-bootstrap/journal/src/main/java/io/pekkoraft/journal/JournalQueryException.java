@@ -29,7 +29,8 @@ public final class JournalQueryException extends RuntimeException {
     /** A serializer or an event adapter cannot read a stored value. The cause is what it threw. */
     UNREADABLE_VALUE,
     /**
-     * A request for a single value timed out, or the group cannot understand the query. Streams do not time out: they wait for the group.
+     * A request for a single value timed out, or the group cannot understand the query. Streams do
+     * not time out: they wait for the group.
      */
     UNAVAILABLE,
     /** The journal was closed, because the actor system is terminating. */

@@ -88,7 +88,9 @@ public final class RaftJournal implements Extension {
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
    * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}.
    *
-   * <p>Like the health check, this method waits for the node's own replicas, although entities can use other members in the meantime. Unlike the health check, it does not wait for an unfinished import.
+   * <p>Like the health check, this method waits for the node's own replicas, although entities can
+   * use other members in the meantime. Unlike the health check, it does not wait for an unfinished
+   * import.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */
@@ -136,7 +138,9 @@ public final class RaftJournal implements Extension {
    * {@code PekkoRaft.removeMember}. The call can safely be repeated.
    *
    * @param node its {@code pekko-raft.node.id}
-   * @return a stage that completes when the retirement is stored. It can time out as in {@link #placement}. It fails with an {@link IllegalArgumentException} if there is no such storage node, and with an {@link IllegalStateException} if fewer nodes than replicas would remain
+   * @return a stage that completes when the retirement is stored. It can time out as in {@link
+   *     #placement}. It fails with an {@link IllegalArgumentException} if there is no such storage
+   *     node, and with an {@link IllegalStateException} if fewer nodes than replicas would remain
    * @throws IllegalStateException unless {@code pekko-raft.journal.replicas} is a number
    */
   public CompletionStage<JournalPlacement> retire(String node, Duration timeout) {

@@ -109,8 +109,9 @@ public final class RaftProjection<O, E> {
   }
 
   /**
-   * Stores an offset. At its next start, the projection continues after that offset. Stop the projection
-   * first: a running one notices the change only when it next tries to store its own offset.
+   * Stores an offset. At its next start, the projection continues after that offset. Stop the
+   * projection first: a running one notices the change only when it next tries to store its own
+   * offset.
    */
   public CompletionStage<Done> updateOffset(ActorSystem<?> system, O offset) {
     Objects.requireNonNull(offset, "offset");

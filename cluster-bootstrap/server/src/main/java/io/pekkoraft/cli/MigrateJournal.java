@@ -203,7 +203,11 @@ public final class MigrateJournal implements Callable<Integer> {
     return changed;
   }
 
-  /** Keeps this process out of the Pekko Cluster, unless the members need the Cluster to find each other. Also disables the downing provider's lease, which a process outside the Cluster would wait for in vain. */
+  /**
+   * Keeps this process out of the Pekko Cluster, unless the members need the Cluster to find each
+   * other. Also disables the downing provider's lease, which a process outside the Cluster would
+   * wait for in vain.
+   */
   private static Config withoutJoining(Config config) {
     if (config.getString("pekko-raft.addresses.from").equals("cluster")) {
       return config;

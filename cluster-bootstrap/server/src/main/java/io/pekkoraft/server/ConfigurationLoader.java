@@ -100,7 +100,7 @@ final class ConfigurationLoader {
               + " = "
               + node.members().stream().map(ListedMember::id).toList()
               + ". The server is always a member, so correct the id. To make this node a new"
-                    + " voter, add it to that list and set pekko-raft.node.join = true.");
+              + " voter, add it to that list and set pekko-raft.node.join = true.");
     }
     if (node.addresses().from() != From.CONFIGURATION) {
       throw OperatorException.configuration(
@@ -231,7 +231,10 @@ final class ConfigurationLoader {
     return bytes;
   }
 
-  /** Returns how long idempotency keys are kept. The node retries a write until the request times out, so a key must last at least that long. */
+  /**
+   * Returns how long idempotency keys are kept. The node retries a write until the request times
+   * out, so a key must last at least that long.
+   */
   private Duration keysKeptFor(Duration requestTimeout) {
     Duration keptFor = config.getDuration(KeySettings.KEPT_FOR);
     String is = KeySettings.KEPT_FOR + " is " + KeySettings.inWords(keptFor);

@@ -70,7 +70,7 @@ final class ProtectionSettings {
           && sources.stream().anyMatch(source -> sets(source, path))) {
         throw OperatorException.configuration(
             ("%s is configured, but an empty value (%s) would switch it off. Remove the empty"
-                + " value, or replace it with a file name.")
+                    + " value, or replace it with a file name.")
                 .formatted(path, origin.description()));
       }
     }

@@ -122,7 +122,11 @@ final class RunningNode implements ServedNode {
     }
   }
 
-  /** Returns an observer that reports a fatal failure of a member that had already stopped applying commands. The member's {@code onFailure} callback cannot report it: that callback fires only once, and has already fired for the non-fatal stop. */
+  /**
+   * Returns an observer that reports a fatal failure of a member that had already stopped applying
+   * commands. The member's {@code onFailure} callback cannot report it: that callback fires only
+   * once, and has already fired for the non-fatal stop.
+   */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(
         (group, self) ->
@@ -137,7 +141,9 @@ final class RunningNode implements ServedNode {
               @Override
               public void failed(String reason, Throwable cause) {
                 if (hasReported) {
-                  onFailure.accept(OperatorException.failed("the node can no longer take part in the group: " + reason));
+                  onFailure.accept(
+                      OperatorException.failed(
+                          "the node can no longer take part in the group: " + reason));
                 }
               }
             });

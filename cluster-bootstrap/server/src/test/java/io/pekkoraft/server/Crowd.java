@@ -35,7 +35,10 @@ final class Crowd {
   private static final int HELD_SOCKETS = 100;
   private static final int MAX_EXTRA_SECONDS = 120;
 
-  /** The size of each confirmed value, by path. A path is removed before a client tries to delete it. */
+  /**
+   * The size of each confirmed value, by path. A path is removed before a client tries to delete
+   * it.
+   */
   final Map<String, Integer> confirmed = new ConcurrentSkipListMap<>();
 
   /** How often each status was seen; 0 stands for no answer. */

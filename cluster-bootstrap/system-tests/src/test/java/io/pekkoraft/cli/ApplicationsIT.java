@@ -25,9 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the packaged jars of the example applications that embed a member. They run first on this JVM, then on each JVM listed in {@code -Dapplications.java=/path/to/java,/another/java}, always with the same data directories.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=ApplicationsIT}. */
+/**
+ * Runs the packaged jars of the example applications that embed a member. They run first on this
+ * JVM, then on each JVM listed in {@code -Dapplications.java=/path/to/java,/another/java}, always
+ * with the same data directories.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=ApplicationsIT}.
+ */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 @Tag("extended")
 @Tag("applications")
@@ -36,7 +41,10 @@ class ApplicationsIT {
   private static final Pattern HTTP_PORT = Pattern.compile("Tomcat started on port (\\d+)");
   private static final Pattern VISITORS = Pattern.compile("visitors: (\\d+)");
 
-  /** Matches warnings, errors and stack traces. It ignores the warning that a group has not formed yet, which is normal on a busy machine. */
+  /**
+   * Matches warnings, errors and stack traces. It ignores the warning that a group has not formed
+   * yet, which is normal on a busy machine.
+   */
   private static final Pattern WARNING =
       Pattern.compile("WARN(?!.* is not formed yet)|ERROR|SLF4J|^\\s+at ");
 

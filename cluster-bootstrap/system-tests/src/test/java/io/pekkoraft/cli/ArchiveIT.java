@@ -171,7 +171,10 @@ class ArchiveIT {
     assertThat(restart(server, ports.get(0))).endsWith(".jar");
   }
 
-  /** Restarts the server, and returns the JVM's log line that says where the main class was loaded from. */
+  /**
+   * Restarts the server, and returns the JVM's log line that says where the main class was loaded
+   * from.
+   */
   private String restart(Program server, int port) throws IOException {
     endNodes();
     nodes.add(server.start());

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the class data sharing (CDS) archive of {@code examples/carts}. It runs the steps of the Dockerfile in a directory, without a container. */
+/**
+ * Tests the class data sharing (CDS) archive of {@code examples/carts}. It runs the steps of the
+ * Dockerfile in a directory, without a container.
+ */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 @Tag("extended")
 @Tag("applications")

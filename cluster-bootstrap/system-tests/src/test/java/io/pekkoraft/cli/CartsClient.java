@@ -8,7 +8,10 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.function.IntFunction;
 
-/** An HTTP client for the nodes of {@code examples/carts}. Each request returns one string: the status and the body, or the exception. */
+/**
+ * An HTTP client for the nodes of {@code examples/carts}. Each request returns one string: the
+ * status and the body, or the exception.
+ */
 final class CartsClient {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

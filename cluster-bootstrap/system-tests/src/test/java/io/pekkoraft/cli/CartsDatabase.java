@@ -70,7 +70,10 @@ final class CartsDatabase implements AutoCloseable {
     return CartsSample.node(JARS, options).in(directory).start();
   }
 
-  /** Stores a durable state, although the sample has no such entity. Serializer id 20 is Pekko's string serializer. */
+  /**
+   * Stores a durable state, although the sample has no such entity. Serializer id 20 is Pekko's
+   * string serializer.
+   */
   void addState(String persistenceId) {
     server.query(
         """

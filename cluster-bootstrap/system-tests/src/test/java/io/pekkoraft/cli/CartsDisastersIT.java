@@ -29,9 +29,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code examples/carts} with four partitions when all disks are lost under load, or become full. The test needs root to mount small volumes.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsDisastersIT}. */
+/**
+ * Tests {@code examples/carts} with four partitions when all disks are lost under load, or become
+ * full. The test needs root to mount small volumes.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=CartsDisastersIT}.
+ */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -39,13 +43,19 @@ class CartsDisastersIT {
   private static final int RESTORES = Integer.getInteger("raft.carts.restores", 10);
   private static final List<String> NODES = List.of("a", "b", "c");
 
-  /** Dissimilar names, which spread the carts over the partitions. Names that differ only in their last character would share one. */
+  /**
+   * Dissimilar names, which spread the carts over the partitions. Names that differ only in their
+   * last character would share one.
+   */
   private static final List<String> CARTS = List.of("ann", "bob", "carol", "dave", "erin", "frank");
 
   private static final List<String> PRODUCTS = List.of("tea", "milk", "bread", "apples", "coffee");
   private static final long VOLUME_BYTES = 2L << 30;
 
-  /** The free space left on a "full" volume. It is below the low-disk threshold of 1 GiB, but above the reserve of 256 MiB. */
+  /**
+   * The free space left on a "full" volume. It is below the low-disk threshold of 1 GiB, but above
+   * the reserve of 256 MiB.
+   */
   private static final long LITTLE_ROOM = 400L << 20;
 
   private final Random random = new Random(1);

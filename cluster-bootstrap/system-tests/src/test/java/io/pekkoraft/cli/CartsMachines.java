@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Runs the nodes a to d of {@code examples/carts}, with four journal partitions. It sets the environment variables that the sample's {@code local.conf} reads. */
+/**
+ * Runs the nodes a to d of {@code examples/carts}, with four journal partitions. It sets the
+ * environment variables that the sample's {@code local.conf} reads.
+ */
 final class CartsMachines {
   private static final List<String> IDS = List.of("a", "b", "c", "d");
 

@@ -21,9 +21,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates {@code examples/carts} from {@link Postgresql} to the replicated journal in simulated Kubernetes pods, and then runs the manual's operating procedures. After each procedure, it kills a pod to check that the cluster still tolerates a failure.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsMoveIT}. */
+/**
+ * Migrates {@code examples/carts} from {@link Postgresql} to the replicated journal in simulated
+ * Kubernetes pods, and then runs the manual's operating procedures. After each procedure, it kills
+ * a pod to check that the cluster still tolerates a failure.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=CartsMoveIT}.
+ */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -163,13 +168,19 @@ class CartsMoveIT {
         .anyMatch(metrics -> metrics.contains("pekko_raft_journal_projection_lag_seconds{"));
   }
 
-  /** An entity must be stopped before it is erased. This cart is not running, because it has had no request since the migration. */
+  /**
+   * An entity must be stopped before it is erased. This cart is not running, because it has had no
+   * request since the migration.
+   */
   private void eraseCart() throws IOException {
     assertThat(journal("erase '").output())
         .contains("erased from the stores and logs of carts-0, carts-1, carts-2");
   }
 
-  /** Derives pause, reset and resume from the manual's {@code skip} command, the only one that the manual shows with arguments. */
+  /**
+   * Derives pause, reset and resume from the manual's {@code skip} command, the only one that the
+   * manual shows with arguments.
+   */
   private void replayProjection() throws IOException {
     String skip = Procedure.of(JOURNAL).command("raft journal skip");
     pods.exec(0, skip.replace("skip", "pause")).output();
@@ -178,7 +189,10 @@ class CartsMoveIT {
     pods.exec(0, skip.replace("skip", "resume")).output();
   }
 
-  /** Follows the restore or the recovery procedure. They differ only in the command that the one-off pod runs. */
+  /**
+   * Follows the restore or the recovery procedure. They differ only in the command that the one-off
+   * pod runs.
+   */
   private void rebuildFromFirstPod(String heading) throws IOException {
     Procedure procedure = Procedure.of(KUBERNETES, heading);
     List<Procedure> steps = procedure.steps(4);
@@ -200,7 +214,10 @@ class CartsMoveIT {
     return follow(JOURNAL, "raft journal " + beginning);
   }
 
-  /** Returns a command from a page of the manual, ready to run in the first pod. Only the address in the command is replaced. */
+  /**
+   * Returns a command from a page of the manual, ready to run in the first pod. Only the address in
+   * the command is replaced.
+   */
   private Program follow(String page, String beginning) throws IOException {
     return pods.exec(
         0, Procedure.of(page).command(beginning).replaceAll("\\S+:2551", pods.remoting(0)));

@@ -18,9 +18,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's procedures for plain machines on {@code examples/carts}. After each procedure, it kills a node to check that the cluster still tolerates a failure. Several procedures share one cluster, because starting the nodes takes most of the time.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsProceduresIT}. */
+/**
+ * Runs the manual's procedures for plain machines on {@code examples/carts}. After each procedure,
+ * it kills a node to check that the cluster still tolerates a failure. Several procedures share one
+ * cluster, because starting the nodes takes most of the time.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=CartsProceduresIT}.
+ */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -144,7 +149,10 @@ class CartsProceduresIT {
     awaitVoters("a b c");
   }
 
-  /** Follows the restore or the recovery procedure. They differ only in the command of their second step. */
+  /**
+   * Follows the restore or the recovery procedure. They differ only in the command of their second
+   * step.
+   */
   private void rebuildFromA(Procedure procedure) throws IOException {
     List<Procedure> steps = procedure.steps(4);
     machines.killAll();
@@ -199,7 +207,10 @@ class CartsProceduresIT {
     return Procedure.of(MEMBERS, heading).block("sh");
   }
 
-  /** Runs commands from the manual as if on a node's machine. Only the addresses and directories in them are replaced. */
+  /**
+   * Runs commands from the manual as if on a node's machine. Only the addresses and directories in
+   * them are replaced.
+   */
   private String type(String id, String commands) {
     String here =
         commands

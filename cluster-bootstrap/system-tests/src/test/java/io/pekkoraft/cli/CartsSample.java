@@ -46,7 +46,10 @@ final class CartsSample {
     return shell("set -e; echo yes | {\n" + commands + "\n}");
   }
 
-  /** Condenses the output of {@code raft members} to one string per group. A voter that answers appears as its id, and any other member as its whole table row. */
+  /**
+   * Condenses the output of {@code raft members} to one string per group. A voter that answers
+   * appears as its id, and any other member as its whole table row.
+   */
   static List<String> voters(String tables) {
     return Stream.of(tables.split("\n\n", -1)).map(CartsSample::votersOfGroup).toList();
   }

@@ -21,9 +21,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/operations/kubernetes.md} with {@code examples/carts}. It uses the settings of the sample's manifest, including the default timeouts.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=CartsScalingIT}, which also builds the sample. */
+/**
+ * Follows {@code docs/operations/kubernetes.md} with {@code examples/carts}. It uses the settings
+ * of the sample's manifest, including the default timeouts.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=CartsScalingIT}, which also builds the sample.
+ */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
@@ -59,8 +63,7 @@ class CartsScalingIT {
   }
 
   @Test
-  void no_write_fails_while_pods_are_scaled_up_scaled_down_or_restarted()
-      throws Exception {
+  void no_write_fails_while_pods_are_scaled_up_scaled_down_or_restarted() throws Exception {
     MEMBERS.forEach(pods::start);
     for (int pod : MEMBERS) {
       pods.awaitProbe(pod, "/alive");
@@ -118,7 +121,10 @@ class CartsScalingIT {
     }
   }
 
-  /** Allows one timeout for each message that Cluster Sharding has dropped. Whatever the journal, Sharding drops a message that arrives just as its shard begins to move. */
+  /**
+   * Allows one timeout for each message that Cluster Sharding has dropped. Whatever the journal,
+   * Sharding drops a message that arrives just as its shard begins to move.
+   */
   private void assertOnlyShardingHasDroppedRequests() {
     String logs = pods.logs();
     int dropped =

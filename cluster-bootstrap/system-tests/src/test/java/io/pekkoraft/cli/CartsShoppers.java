@@ -12,7 +12,10 @@ final class CartsShoppers {
 
   private final Map<String, Integer> items = new TreeMap<>();
 
-  /** Adds a new product to each cart, and checks that the cart then holds exactly the products added so far. */
+  /**
+   * Adds a new product to each cart, and checks that the cart then holds exactly the products added
+   * so far.
+   */
   void fill(CartsClient client, int node) {
     int quantity = items.size() + 1;
     String product = "product-" + quantity;
@@ -42,7 +45,10 @@ final class CartsShoppers {
     }
   }
 
-  /** Puts the number first, to spread the carts over the partitions. Names that differ only in their last character would share one. */
+  /**
+   * Puts the number first, to spread the carts over the partitions. Names that differ only in their
+   * last character would share one.
+   */
   private static String path(int cart, String product) {
     return "/carts/" + cart + "-cart/" + product;
   }

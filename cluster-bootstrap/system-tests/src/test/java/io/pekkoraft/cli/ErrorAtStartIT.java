@@ -41,8 +41,8 @@ class ErrorAtStartIT {
   }
 
   @Test
-  void the_process_prints_a_startup_error_and_exits_with_code_1(
-      @TempDir Path directory) throws Exception {
+  void the_process_prints_a_startup_error_and_exits_with_code_1(@TempDir Path directory)
+      throws Exception {
     List<Integer> ports = FreePorts.take(2);
     Path configuration = directory.resolve("node.conf");
     Files.writeString(

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Imitates a Kubernetes headless Service: a DNS server on loopback that resolves one name to the IPv4 addresses of the running pods. */
+/**
+ * Imitates a Kubernetes headless Service: a DNS server on loopback that resolves one name to the
+ * IPv4 addresses of the running pods.
+ */
 final class HeadlessService implements AutoCloseable {
   private static final int HEADER_BYTES = 12;
   private static final short TYPE_A = 1;

@@ -88,7 +88,10 @@ class JavaNodeScriptTest {
         .containsSequence("-Xmx2g", "-Xlog:gc*", "Main", "x y");
   }
 
-  /** Returns the JVM option that records classes for a CDS archive, without its numeric suffix; empty if the script passes none. */
+  /**
+   * Returns the JVM option that records classes for a CDS archive, without its numeric suffix;
+   * empty if the script passes none.
+   */
   private List<String> archive(Map<String, String> environment, String command) {
     return run(0, environment, "raft", command).stream()
         .filter(word -> word.startsWith("-XX:DumpLoadedClassList="))

@@ -86,8 +86,7 @@ class ManualIT {
   }
 
   @Test
-  void the_documented_secure_setup_requires_a_token_or_a_certificate_for_writes()
-      throws Exception {
+  void the_documented_secure_setup_requires_a_token_or_a_certificate_for_writes() throws Exception {
     Page secure = Page.of("docs/operations/secure.md");
     Page node = Page.of("docs/node.md");
     try (Manual manual = new Manual(secure.name(), directory)) {

@@ -18,9 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the application {@code other-libraries} with the class paths that Maven resolves for it, and again with single jars replaced by old versions. The test needs {@link Postgresql}.
-*
-* <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None -Dit.test=OtherLibrariesIT}. */
+/**
+ * Runs the application {@code other-libraries} with the class paths that Maven resolves for it, and
+ * again with single jars replaced by old versions. The test needs {@link Postgresql}.
+ *
+ * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
+ * -Dit.test=OtherLibrariesIT}.
+ */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")

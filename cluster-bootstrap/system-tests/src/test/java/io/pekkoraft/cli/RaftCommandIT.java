@@ -109,7 +109,8 @@ class RaftCommandIT {
   }
 
   @Test
-  void raft_lock_provides_the_token_returns_the_exit_code_and_releases_the_lock() throws IOException {
+  void raft_lock_provides_the_token_returns_the_exit_code_and_releases_the_lock()
+      throws IOException {
     Path file = directory.resolve("tokens");
     for (int i = 0; i < 2; i++) {
       raft(
@@ -132,8 +133,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_lock_excludes_others_until_a_signal_ends_its_holder()
-      throws Exception {
+  void a_lock_excludes_others_until_a_signal_ends_its_holder() throws Exception {
     try (RunningProgram holder =
         lock("held", "5m", "trap 'echo ends; exit' TERM; echo runs; sleep 600 & wait")) {
       holder.awaitOutput("runs");
@@ -152,8 +152,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_waiter_keeps_its_queue_position_until_it_is_terminated()
-      throws Exception {
+  void a_waiter_keeps_its_queue_position_until_it_is_terminated() throws Exception {
     NodeClient node = group.client("a");
     String ann = "/locks/queue?owner=ann";
     node.send(node.request(ann + "&ttl=5m").POST(BodyPublishers.noBody())).close();

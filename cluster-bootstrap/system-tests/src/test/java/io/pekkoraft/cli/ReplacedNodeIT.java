@@ -22,8 +22,7 @@ class ReplacedNodeIT {
   @TempDir Path data;
 
   @Test
-  void a_restarted_cluster_runs_the_new_member_and_stops_the_removed_one()
-      throws Exception {
+  void a_restarted_cluster_runs_the_new_member_and_stops_the_removed_one() throws Exception {
     int port = FreePorts.takeConsecutive(2); // A joining node uses the next port.
     int httpPort = FreePorts.takeConsecutive(2);
     try (RunningProgram cluster = runCluster(port, httpPort)) {

@@ -386,7 +386,9 @@ class AllGroupsToolTest {
         placement);
   }
 
-  /** Starts a node at log level WARNING, which the tool needs to find an actor system by its port. */
+  /**
+   * Starts a node at log level WARNING, which the tool needs to find an actor system by its port.
+   */
   private PekkoRaft start(String id, String settings) {
     ActorSystem<Void> system = systems.start(id, settings + "pekko.loglevel = WARNING");
     running.put(id, system);

@@ -39,7 +39,10 @@ class DamagedFileTest {
   private static final SimulatedStorageProvider DISK = new SimulatedStorageProvider();
   private static final Path DATA = Path.of("/data");
 
-  /** Enough commands to trigger a snapshot of the group 'counter'. The group 'other' has no snapshot. */
+  /**
+   * Enough commands to trigger a snapshot of the group 'counter'. The group 'other' has no
+   * snapshot.
+   */
   private static final int COMMANDS = 30;
 
   /** Actions that the next starting process runs before it opens any file. */

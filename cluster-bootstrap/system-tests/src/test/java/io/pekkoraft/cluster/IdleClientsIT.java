@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests idle remote clients of many sleeping groups, in real processes. {@code -Draft.groups} sets the number of groups, which is 1,000 by default. {@code ManyGroupsBenchmark} measures the clients' resource usage. */
+/**
+ * Tests idle remote clients of many sleeping groups, in real processes. {@code -Draft.groups} sets
+ * the number of groups, which is 1,000 by default. {@code ManyGroupsBenchmark} measures the
+ * clients' resource usage.
+ */
 @Tag("extended")
 @Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

@@ -18,7 +18,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests recovery when the events that record a group's formation are damaged but the log is intact. */
+/**
+ * Tests recovery when the events that record a group's formation are damaged but the log is intact.
+ */
 class LostFormationTest {
   @TempDir Path directory;
 

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs many three-member groups in three real processes. {@code -Draft.groups} sets the number of groups, which is 1,000 by default and must be above 32. {@code ManyGroupsBenchmark} measures their resource usage. */
+/**
+ * Runs many three-member groups in three real processes. {@code -Draft.groups} sets the number of
+ * groups, which is 1,000 by default and must be above 32. {@code ManyGroupsBenchmark} measures
+ * their resource usage.
+ */
 @Tag("extended")
 @Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -88,7 +92,9 @@ class ManyGroupsIT {
     }
   }
 
-  /** Writes to all groups, lets them idle, and then kills the process that leads the most groups. */
+  /**
+   * Writes to all groups, lets them idle, and then kills the process that leads the most groups.
+   */
   private static void killLeaderOfMost(GroupProcesses processes) throws InterruptedException {
     processes.awaitLeaders(GROUPS);
     assertThat(processes.sum("write", GROUPS)).isPositive();

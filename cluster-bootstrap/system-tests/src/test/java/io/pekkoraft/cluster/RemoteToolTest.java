@@ -146,7 +146,10 @@ class RemoteToolTest {
     }
   }
 
-  /** Lets the groups sleep, so that a JVM pause cannot fail the test. After a pause of two seconds, an awake member would be reported as degraded until its next heartbeat. */
+  /**
+   * Lets the groups sleep, so that a JVM pause cannot fail the test. After a pause of two seconds,
+   * an awake member would be reported as degraded until its next heartbeat.
+   */
   @Test
   void the_groups_command_summarizes_many_groups_and_lists_unhealthy_ones_first() {
     try (Systems systems = new Systems(temp, "a")) {

@@ -45,7 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks that the current build opens data directories written by earlier releases. Each release has the directories of three crashed nodes. See {@code src/test/compatibility/StoredData.java}, which created them, for their contents. */
+/**
+ * Checks that the current build opens data directories written by earlier releases. Each release
+ * has the directories of three crashed nodes. See {@code src/test/compatibility/StoredData.java},
+ * which created them, for their contents.
+ */
 @Tag("slow")
 class StoredDataTest {
   private static final List<String> IDS = List.of("a", "b", "c");

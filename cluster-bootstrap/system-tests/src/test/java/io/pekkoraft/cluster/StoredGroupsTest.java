@@ -34,12 +34,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the current build opens data directories and backups written by earlier releases. The data includes sessions, timers, effects, structures and a membership change. It was created by {@code src/test/compatibility/StoredGroups.java}. */
+/**
+ * Checks that the current build opens data directories and backups written by earlier releases. The
+ * data includes sessions, timers, effects, structures and a membership change. It was created by
+ * {@code src/test/compatibility/StoredGroups.java}.
+ */
 @Tag("slow")
 class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Each item exists under both names: "early" was written before node d's snapshot, "late" after it. */
+  /**
+   * Each item exists under both names: "early" was written before node d's snapshot, "late" after
+   * it.
+   */
   private static final List<String> NAMES = List.of("early", "late");
 
   private final Set<String> effects = ConcurrentHashMap.newKeySet();
@@ -126,7 +133,11 @@ class StoredGroupsTest {
     }
   }
 
-  /** Checks that the group has read the size limit for idempotency keys, which is stored since 0.4.0. The keys fill less than a quarter of the configured 2 MiB, so a group without a stored limit would keep its initial limit instead of adopting the setting. */
+  /**
+   * Checks that the group has read the size limit for idempotency keys, which is stored since
+   * 0.4.0. The keys fill less than a quarter of the configured 2 MiB, so a group without a stored
+   * limit would keep its initial limit instead of adopting the setting.
+   */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;
     Systems.await(

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades a group that got stuck under release 0.2.0, because Jackson cannot read one of its commands. {@code src/test/compatibility/StuckGroup.java} created the data directories. */
+/**
+ * Upgrades a group that got stuck under release 0.2.0, because Jackson cannot read one of its
+ * commands. {@code src/test/compatibility/StuckGroup.java} created the data directories.
+ */
 @Tag("slow")
 class StuckGroupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the source patches of {@link LaterVersion} still apply. {@link MixedVersionsIT} needs them, but runs too rarely to detect an outdated patch early. */
+/**
+ * Checks that the source patches of {@link LaterVersion} still apply. {@link MixedVersionsIT} needs
+ * them, but runs too rarely to detect an outdated patch early.
+ */
 class LaterVersionTest {
   @Test
   void the_patches_apply_to_the_current_source() throws IOException {

@@ -37,7 +37,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OfferedTypesTest {
   private static final String INTERNAL_CASES = "internal cases";
 
-  /** Records that gained components in 0.3.0. Their old constructors and accessors still work, but old record patterns no longer compile, and that cannot be fixed. */
+  /**
+   * Records that gained components in 0.3.0. Their old constructors and accessors still work, but
+   * old record patterns no longer compile, and that cannot be fixed.
+   */
   private static final List<String> RECORDS_GROWN_IN_0_3_0 =
       List.of(
           "api.Effect",
@@ -91,8 +94,7 @@ class OfferedTypesTest {
 
   @ParameterizedTest
   @EnumSource
-  void released_records_sealed_types_and_enums_are_unchanged(Release release)
-      throws Exception {
+  void released_records_sealed_types_and_enums_are_unchanged(Release release) throws Exception {
     Map<String, List<String>> released = partsByType(release);
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
     Map<String, String> changed = new TreeMap<>();

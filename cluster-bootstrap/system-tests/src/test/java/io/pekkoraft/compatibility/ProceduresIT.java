@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces a member of a 0.3.0 cluster by following the current manual with the current {@code raft} tool, and then kills one more node. Each journal partition has three replicas. The nodes run {@link ProceduresNode}, because the carts example does not run on 0.3.0. */
+/**
+ * Replaces a member of a 0.3.0 cluster by following the current manual with the current {@code
+ * raft} tool, and then kills one more node. Each journal partition has three replicas. The nodes
+ * run {@link ProceduresNode}, because the carts example does not run on 0.3.0.
+ */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {

@@ -94,7 +94,10 @@ class ReleasedProgramsIT {
     return Release.since(Release.V0_4_0);
   }
 
-  /** Also covers {@code pekko-raft-parent}, which the inventory example imported as its BOM before 0.3.0. */
+  /**
+   * Also covers {@code pekko-raft-parent}, which the inventory example imported as its BOM before
+   * 0.3.0.
+   */
   @ParameterizedTest
   @MethodSource("projectsWithTests")
   void a_project_passes_its_tests(Release release, String name) throws IOException {
@@ -186,7 +189,10 @@ class ReleasedProgramsIT {
         "-Drelease.resources=journal/resources");
   }
 
-  /** Builds and runs the example that {@code bin/release} uses. The properties select its dependency. */
+  /**
+   * Builds and runs the example that {@code bin/release} uses. The properties select its
+   * dependency.
+   */
   private void runWithOneDependency(Release release, String main, String... properties)
       throws IOException {
     Path project = project(release, "release");
@@ -268,7 +274,10 @@ class ReleasedProgramsIT {
     return project.substring(project.lastIndexOf('/') + 1);
   }
 
-  /** Returns the example project whose name matches the pattern, changed to use the current version of pekko-raft. Exports all projects of the release, because one may use the sources of another. */
+  /**
+   * Returns the example project whose name matches the pattern, changed to use the current version
+   * of pekko-raft. Exports all projects of the release, because one may use the sources of another.
+   */
   private Path project(Release release, String pattern) throws IOException {
     List<String> paths = new ArrayList<>(projects(release));
     List<String> named = paths.stream().filter(path -> name(path).matches(pattern)).toList();

@@ -13,7 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades three processes from the newest release to the current build while their singleton is busy. The release must be in the Git history. Run with {@code mvn -pl :system-tests -am verify -Dtest=None -Dit.test=SingletonUpgradeIT}. */
+/**
+ * Upgrades three processes from the newest release to the current build while their singleton is
+ * busy. The release must be in the Git history. Run with {@code mvn -pl :system-tests -am verify
+ * -Dtest=None -Dit.test=SingletonUpgradeIT}.
+ */
 @Tag("extended")
 @Tag("downing")
 class SingletonUpgradeIT {

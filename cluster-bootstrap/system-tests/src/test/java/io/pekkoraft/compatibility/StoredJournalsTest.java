@@ -41,7 +41,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the current build opens the data directories and restores the backups of journals written by earlier releases. The "partitioned" journal stores every partition on all nodes, and the "placed" journal stores each on three of five nodes. {@code src/test/compatibility/StoredJournals.java} created the data. */
+/**
+ * Checks that the current build opens the data directories and restores the backups of journals
+ * written by earlier releases. The "partitioned" journal stores every partition on all nodes, and
+ * the "placed" journal stores each on three of five nodes. {@code
+ * src/test/compatibility/StoredJournals.java} created the data.
+ */
 @Tag("slow")
 class StoredJournalsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -50,7 +55,10 @@ class StoredJournalsTest {
   private static final List<String> FOUNDERS = List.of("a", "b", "c");
   private static final String SETTINGS = Shop.SETTINGS + "pekko-raft.node.cluster = stored\n";
 
-  /** Each item exists under both names: "early" was written before node a's snapshots, "late" after them. */
+  /**
+   * Each item exists under both names: "early" was written before node a's snapshots, "late" after
+   * them.
+   */
   private static final List<String> NAMES = List.of("early", "late");
 
   private static final List<String> CUSTOMERS = List.of("ann", "bob", "Jürgen", "dora");
@@ -110,7 +118,10 @@ class StoredJournalsTest {
     checkClusterNodes("a", "b", "c");
   }
 
-  /** Checks the stored Cluster nodes. The coordination table runs as an ordinary group, so that downing does not change it. */
+  /**
+   * Checks the stored Cluster nodes. The coordination table runs as an ordinary group, so that
+   * downing does not change it.
+   */
   private void checkClusterNodes(String... ids) throws IOException {
     String settings = "pekko-raft { node.cluster = stored, coordination.group = unused }";
     List<String> stored = stored("cluster-nodes");
@@ -195,7 +206,10 @@ class StoredJournalsTest {
     assertThat(code).as(said.toString(UTF_8)).isZero();
   }
 
-  /** Reads the data through every node. This checks every replica, because a node reads from its local members. */
+  /**
+   * Reads the data through every node. This checks every replica, because a node reads from its
+   * local members.
+   */
   private void checkContent(List<Node> nodes) throws IOException {
     List<String> events = stored("events");
     // The first five events of each cart were deleted, so only its snapshot has those items.

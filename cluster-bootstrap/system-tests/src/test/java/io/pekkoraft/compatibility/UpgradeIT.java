@@ -39,7 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs members of a release together with members of the current build, and upgrades them one by one. The release is built from the Git history. CI tests the newest release, and the extended tests cover the older ones. */
+/**
+ * Runs members of a release together with members of the current build, and upgrades them one by
+ * one. The release is built from the Git history. CI tests the newest release, and the extended
+ * tests cover the older ones.
+ */
 class UpgradeIT {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
@@ -51,7 +55,10 @@ class UpgradeIT {
   /** With the current timeouts, a silent node is expelled only long after this time. */
   private static final Duration WITHIN_NEW_TIMES = Duration.ofSeconds(25);
 
-  /** The number of workload rounds that each process completes between two upgrade steps. It is enough to trigger log compaction. */
+  /**
+   * The number of workload rounds that each process completes between two upgrade steps. It is
+   * enough to trigger log compaction.
+   */
   private static final int ROUNDS = 10;
 
   private static final String PRESENT = Program.CLASS_PATH;
@@ -133,7 +140,11 @@ class UpgradeIT {
     upgradeMembers(classPath(release));
   }
 
-  /** Upgrades the members while they and one client of each version run {@link UpgradedApplication}. Both versions take a turn as leader. Few log entries are retained, so a restarted member needs a snapshot from the other version. */
+  /**
+   * Upgrades the members while they and one client of each version run {@link UpgradedApplication}.
+   * Both versions take a turn as leader. Few log entries are retained, so a restarted member needs
+   * a snapshot from the other version.
+   */
   private void upgradeMembers(String previous) throws Exception {
     for (String id : ALL) {
       start(id, id.equals("new-client") ? PRESENT : previous);
@@ -200,7 +211,11 @@ class UpgradeIT {
     checkCarts(0);
   }
 
-  /** In 0.3.0, the coordination leader expels a silent node after 1.6 s. While any voter runs that version, an upgraded node that loses contact must therefore stop its entities within that time. An upgraded leader uses the new, longer timeout for nodes of both versions. */
+  /**
+   * In 0.3.0, the coordination leader expels a silent node after 1.6 s. While any voter runs that
+   * version, an upgraded node that loses contact must therefore stop its entities within that time.
+   * An upgraded leader uses the new, longer timeout for nodes of both versions.
+   */
   @Test
   @Tag("extended")
   void nodes_keep_the_downing_timeouts_of_0_3_0_until_the_last_voter_is_upgraded()
@@ -279,7 +294,10 @@ class UpgradeIT {
         .count();
   }
 
-  /** Checks that the carts hold all confirmed items, plus at most one unconfirmed item per expelled process. */
+  /**
+   * Checks that the carts hold all confirmed items, plus at most one unconfirmed item per expelled
+   * process.
+   */
   private void checkCarts(int expulsions) throws IOException, InterruptedException {
     pauseAll();
     process("a").process().tell("read");
@@ -363,7 +381,10 @@ class UpgradeIT {
     return running.values().stream().anyMatch(one -> one.lastStatusHas(LEADS, true));
   }
 
-  /** Checks that no member sleeps during 40 status reports, which take ten times as long as {@code sleep.after}. */
+  /**
+   * Checks that no member sleeps during 40 status reports, which take ten times as long as {@code
+   * sleep.after}.
+   */
   private void requireAwakeUnder(String leader) throws InterruptedException {
     awaitAll("are ready", READY);
     MEMBERS.forEach(id -> process(id).process().tell("leader " + leader));

@@ -87,7 +87,10 @@ class WireTest {
   /** The kinds without a frame and checksum. */
   private static final List<String> PLAIN = List.of("question", "answer", "head");
 
-  /** Messages that omit their last field if it is 0. A later version that appends new fields must write that 0 first. */
+  /**
+   * Messages that omit their last field if it is 0. A later version that appends new fields must
+   * write that 0 first.
+   */
   private static final List<String> SHORTENED =
       List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
 

@@ -49,7 +49,10 @@ class LostDiskIT {
         () -> Clients.tail(log));
   }
 
-  /** A member restored from an old copy lacks entries that it has acknowledged, so it must not count towards a majority. */
+  /**
+   * A member restored from an old copy lacks entries that it has acknowledged, so it must not count
+   * towards a majority.
+   */
   @Test
   void under_load_an_old_copy_of_a_disk_is_put_back_and_nothing_is_lost() throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);

@@ -35,7 +35,10 @@ class ProductSwarmTest {
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
   private static final int THREADS = Integer.getInteger("raft.threads", 1);
 
-  /** The minimum number of seeds for checking that every situation occurred. Fewer may miss a rare one by chance. */
+  /**
+   * The minimum number of seeds for checking that every situation occurred. Fewer may miss a rare
+   * one by chance.
+   */
   private static final int SEEDS_FOR_SITUATIONS = 500;
 
   @Test

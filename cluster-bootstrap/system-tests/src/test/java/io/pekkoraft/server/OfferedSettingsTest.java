@@ -42,7 +42,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Checks that existing configurations, scripts and systemd units keep working. Each release has a file {@code offered-settings.conf} in {@code src/test/compatibility}, which lists its settings, variables and arguments. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes, and {@code OfferedCommandsTest} starts the programs that the scripts run. */
+/**
+ * Checks that existing configurations, scripts and systemd units keep working. Each release has a
+ * file {@code offered-settings.conf} in {@code src/test/compatibility}, which lists its settings,
+ * variables and arguments. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes,
+ * and {@code OfferedCommandsTest} starts the programs that the scripts run.
+ */
 class OfferedSettingsTest {
   private static final Config FIRST = read(Release.V0_1_0);
 
@@ -208,7 +213,10 @@ class OfferedSettingsTest {
     }
   }
 
-  /** Collects the options of a command and its subcommands. Appends {@code =} to each option that takes a value. */
+  /**
+   * Collects the options of a command and its subcommands. Appends {@code =} to each option that
+   * takes a value.
+   */
   private static void addOptions(CommandSpec command, Map<String, List<String>> byCommand) {
     List<String> options = new ArrayList<>();
     command

@@ -37,7 +37,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests fencing in three simulated processes, of which only {@code a} has a member. The test spawns the actors itself, in place of Cluster Sharding. Their mailboxes do not check the node lease, so a replaced actor keeps running. */
+/**
+ * Tests fencing in three simulated processes, of which only {@code a} has a member. The test spawns
+ * the actors itself, in place of Cluster Sharding. Their mailboxes do not check the node lease, so
+ * a replaced actor keeps running.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FencedActorTest {
@@ -139,8 +143,7 @@ class FencedActorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void fencing_prevents_duplicates_when_a_replaced_projection_resumes(
-      boolean isFenced) {
+  void fencing_prevents_duplicates_when_a_replaced_projection_resumes(boolean isFenced) {
     start("include classpath(\"pekko-raft-journal.conf\")\n" + SalesDatabase.SETTINGS);
     startNodeLeases();
     var created =

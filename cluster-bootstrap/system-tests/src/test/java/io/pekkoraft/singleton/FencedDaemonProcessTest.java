@@ -89,7 +89,11 @@ class FencedDaemonProcessTest {
         ConfigFactory.load(ConfigFactory.parseString(settings + SalesDatabase.SETTINGS)));
   }
 
-  /** Blocks the second sale's transaction after it has stored its offset, until another transaction stores an offset. Blocking the first sale would prove nothing: both transactions would insert the offset row, and conflict even without fencing. */
+  /**
+   * Blocks the second sale's transaction after it has stored its offset, until another transaction
+   * stores an offset. Blocking the first sale would prove nothing: both transactions would insert
+   * the offset row, and conflict even without fencing.
+   */
   private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(
         DataSource.class,

@@ -15,7 +15,9 @@ import io.pekkoraft.state.NodeState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records why a member has stopped applying entries, and what an operator can do about it. This class also decides when to request a snapshot from a peer. If the disk was full, the member retries locally instead, because a snapshot would need even more space.
+ * Records why a member has stopped applying entries, and what an operator can do about it. This
+ * class also decides when to request a snapshot from a peer. If the disk was full, the member
+ * retries locally instead, because a snapshot would need even more space.
  */
 final class ApplyFailure {
   /**

@@ -47,8 +47,9 @@ public final class Applying {
   }
 
   /**
-   * The maximum size of the entries that are queued at the state machine, where they take additional heap. After a restart the whole log may be committed at once. Queuing all of it in one step could delay a
-   * leader's heartbeats long enough to cause an election.
+   * The maximum size of the entries that are queued at the state machine, where they take
+   * additional heap. After a restart the whole log may be committed at once. Queuing all of it in
+   * one step could delay a leader's heartbeats long enough to cause an election.
    */
   static final long MAX_QUEUED_BYTES = 1 << 20;
 
@@ -83,7 +84,8 @@ public final class Applying {
   private long indexBeforeRollback;
 
   /**
-   * The requests up to this index have been dealt with: each was passed to the state machine, or told that its command could not be applied.
+   * The requests up to this index have been dealt with: each was passed to the state machine, or
+   * told that its command could not be applied.
    */
   private long refused;
 
@@ -162,7 +164,8 @@ public final class Applying {
   /**
    * Called when a peer offers a verified snapshot that can replace a damaged store. The member
    * stops applying now, because further commits of the store would compact entries that must be
-   * replayed after that snapshot. It does not stop before such an offer, because the stores of all members may be damaged, and the whole group would then stop.
+   * replayed after that snapshot. It does not stop before such an offer, because the stores of all
+   * members may be damaged, and the whole group would then stop.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -198,7 +201,10 @@ public final class Applying {
     return logBeforeStore.commitWaits();
   }
 
-  /** Passes on the entries that {@link LogBeforeStore} has held back, so that their clients get results. */
+  /**
+   * Passes on the entries that {@link LogBeforeStore} has held back, so that their clients get
+   * results.
+   */
   public void releaseHeldBack() {
     if (heldBack) {
       logBeforeStore.release();
@@ -220,7 +226,9 @@ public final class Applying {
   }
 
   /**
-   * Returns whether the member may need further entries before it can resume applying. Examples are an entry that skips the failing command, and an entry that commits that skip. Until they arrive, it may be impossible to take a snapshot.
+   * Returns whether the member may need further entries before it can resume applying. Examples are
+   * an entry that skips the failing command, and an entry that commits that skip. Until they
+   * arrive, it may be impossible to take a snapshot.
    *
    * @param stateIsComing whether a peer is sending a snapshot, which makes a skip unnecessary
    */
@@ -232,7 +240,9 @@ public final class Applying {
   }
 
   /**
-   * Returns the last committed index that this member has left unapplied after a failure. The requests up to that index have been answered, so their commands are not needed until the state is restored. Returns 0 if there is no failure, or if the member has to be restarted anyway.
+   * Returns the last committed index that this member has left unapplied after a failure. The
+   * requests up to that index have been answered, so their commands are not needed until the state
+   * is restored. Returns 0 if there is no failure, or if the member has to be restarted anyway.
    */
   public long passedOverIndex() {
     return failure.exists() && !failure.needsOperator() ? refused : 0;
@@ -357,7 +367,10 @@ public final class Applying {
   // --- committed entries
 
   /**
-   * Returns the last index in the state machine's own store if it is above the commit index and matches the log, and otherwise 0. A store contains only committed entries, so the leader may commit that index. It may have no other way to do so, if its majority depends on a follower that is waiting for a snapshot of this state.
+   * Returns the last index in the state machine's own store if it is above the commit index and
+   * matches the log, and otherwise 0. A store contains only committed entries, so the leader may
+   * commit that index. It may have no other way to do so, if its majority depends on a follower
+   * that is waiting for a snapshot of this state.
    */
   public long committedByState() {
     RaftLog log = node.state().log();

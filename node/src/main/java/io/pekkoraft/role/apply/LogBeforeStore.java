@@ -8,7 +8,10 @@ import io.pekkoraft.role.context.NodeContext;
  * committed that state, a group recovered from this member alone would have a store that is ahead
  * of its log.
  *
- * <p>Under constant load, the slowest member's disk is always behind, so its store could never commit. While a commit is waiting, the member therefore applies only entries that are on its own disk. This limit is lifted if a write takes one election timeout longer than the previous write, because reads must continue when a disk is full or hangs.
+ * <p>Under constant load, the slowest member's disk is always behind, so its store could never
+ * commit. While a commit is waiting, the member therefore applies only entries that are on its own
+ * disk. This limit is lifted if a write takes one election timeout longer than the previous write,
+ * because reads must continue when a disk is full or hangs.
  */
 final class LogBeforeStore {
   private static final int SLOWEST_WRITE_ELECTION_TIMEOUTS = 10;

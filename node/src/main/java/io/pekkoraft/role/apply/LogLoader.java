@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads committed entries back from disk for the state machine, if their payloads were {@linkplain LogEntry#unloaded dropped from memory}. This is needed after a restart, after a rollback, and when a stopped member resumes.
+ * Reads committed entries back from disk for the state machine, if their payloads were {@linkplain
+ * LogEntry#unloaded dropped from memory}. This is needed after a restart, after a rollback, and
+ * when a stopped member resumes.
  */
 final class LogLoader {
   private final NodeContext node;

@@ -48,7 +48,9 @@ public final class ResultCheck {
   }
 
   /**
-   * Compares the result hashes in a heartbeat with this member's own. The leader sends them to locate the first difference. It also sends them after either member has restored a snapshot, because their cumulative hashes cannot be compared then.
+   * Compares the result hashes in a heartbeat with this member's own. The leader sends them to
+   * locate the first difference. It also sends them after either member has restored a snapshot,
+   * because their cumulative hashes cannot be compared then.
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();

@@ -6,7 +6,9 @@ import io.pekkoraft.rules.StickinessRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the last contact with a leader, across roles and terms. For some time after each contact, this member refuses to vote for other candidates (leader stickiness). The start of the member counts as a contact.
+ * Tracks the last contact with a leader, across roles and terms. For some time after each contact,
+ * this member refuses to vote for other candidates (leader stickiness). The start of the member
+ * counts as a contact.
  */
 public final class LeaderContact {
   private final long startNanos;

@@ -61,7 +61,8 @@ final class LogWriter {
   }
 
   /**
-   * Records that the log was truncated after this index. Completed and pending writes then no longer make any later index durable.
+   * Records that the log was truncated after this index. Completed and pending writes then no
+   * longer make any later index durable.
    */
   void removedAbove(long index) {
     durableIndex = Math.min(durableIndex, index);

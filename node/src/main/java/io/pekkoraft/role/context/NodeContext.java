@@ -199,7 +199,9 @@ public final class NodeContext {
   }
 
   /**
-   * Builds the header of a message to a peer. A reply uses the incarnation that the peer has just sent, rather than the one in the configuration. If this member lags, its configuration may omit the peer or list an older incarnation.
+   * Builds the header of a message to a peer. A reply uses the incarnation that the peer has just
+   * sent, rather than the one in the configuration. If this member lags, its configuration may omit
+   * the peer or list an older incarnation.
    */
   public Header headerTo(NodeId to, long bootId) {
     Member member = state.configuration().member(to);

@@ -207,7 +207,8 @@ public interface NodePorts {
   void restore(SnapshotDescriptor snapshot);
 
   /**
-   * Called after a handler's messages and writes have been flushed. An implementation may run the state machine inside this call, because that no longer delays the peers or the disk.
+   * Called after a handler's messages and writes have been flushed. An implementation may run the
+   * state machine inside this call, because that no longer delays the peers or the disk.
    */
   void handlerReturned();
 

@@ -26,19 +26,24 @@ import org.jspecify.annotations.Nullable;
  * boot id appeared. If both processes confirm this, they run concurrently, because reordered
  * messages cannot produce both confirmations.
  *
- * <p>The doubt ends when enough members have heard from only one of the processes for some time. They are enough if the other process could not form a majority without them. Fewer members prove nothing, because the other process may be running beyond a network partition.
+ * <p>The doubt ends when enough members have heard from only one of the processes for some time.
+ * They are enough if the other process could not form a majority without them. Fewer members prove
+ * nothing, because the other process may be running beyond a network partition.
  */
 public final class DuplicateProcesses {
   /** A process counts as stopped after this many election timeouts of silence. */
   private static final int SILENT_TIMEOUTS = 10;
 
   /**
-   * The longest assumed network delay. A duplicate that can send but not receive never confirms a report. It is detected only when messages of both processes keep arriving for longer than this delay.
+   * The longest assumed network delay. A duplicate that can send but not receive never confirms a
+   * report. It is detected only when messages of both processes keep arriving for longer than this
+   * delay.
    */
   private static final long MAX_DELAY_NANOS = 30_000_000_000L;
 
   /**
-   * A live process sends a message within this many election timeouts. Even without a leader, it starts a pre-vote after at most two timeouts.
+   * A live process sends a message within this many election timeouts. Even without a leader, it
+   * starts a pre-vote after at most two timeouts.
    */
   private static final int ALIVE_TIMEOUTS = 3;
 
@@ -59,7 +64,8 @@ public final class DuplicateProcesses {
   private boolean leads;
 
   /**
-   * @param onOutlived called for each peer that trusts this process again after its duplicate has stopped
+   * @param onOutlived called for each peer that trusts this process again after its duplicate has
+   *     stopped
    */
   DuplicateProcesses(NodeContext node, PeerBootIds bootIds, Consumer<NodeId> onOutlived) {
     this.node = node;

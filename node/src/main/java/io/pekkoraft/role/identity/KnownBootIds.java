@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boot ids that were seen for one member id, and any evidence that two of their processes run concurrently.
+ * The boot ids that were seen for one member id, and any evidence that two of their processes run
+ * concurrently.
  */
 final class KnownBootIds {
 

@@ -12,7 +12,8 @@ public final class OwnMembership {
   private final DuplicateProcesses duplicates;
 
   /**
-   * A committed log position whose configuration excludes this node, or null if no peer has reported one.
+   * A committed log position whose configuration excludes this node, or null if no peer has
+   * reported one.
    */
   private @Nullable LogPosition removedAt;
 

@@ -124,7 +124,9 @@ public final class PeerCheck {
   }
 
   /**
-   * Returns whether this member knows the peer's current start number (see {@link StaleDiskCheck}). The peer's acknowledgements count only then, because the number is needed to detect a later restart on an old copy of its disk.
+   * Returns whether this member knows the peer's current start number (see {@link StaleDiskCheck}).
+   * The peer's acknowledgements count only then, because the number is needed to detect a later
+   * restart on an old copy of its disk.
    */
   public boolean knowsStartOf(NodeId peer) {
     return bootIds.isNumbered(peer);

@@ -22,9 +22,13 @@ import java.util.Set;
  * problem, and then the peers store it too. So a stale disk is detected even after all members have
  * restarted.
  *
- * <p>A disk can also look stale because a duplicate process has acknowledged the missing data. So a member with a stale disk waits for a while, and handles only the messages that detect duplicates. If no duplicate is found, the member is dismissed from the group.
+ * <p>A disk can also look stale because a duplicate process has acknowledged the missing data. So a
+ * member with a stale disk waits for a while, and handles only the messages that detect duplicates.
+ * If no duplicate is found, the member is dismissed from the group.
  *
- * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that run. Recording starts in the log would close the gap, but every snapshot would have to carry them.
+ * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that
+ * run. Recording starts in the log would close the gap, but every snapshot would have to carry
+ * them.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -153,7 +157,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Called when a duplicate of this process has been stopped, and the peer trusts this member again. The peer may have stored a higher start number from the duplicate. This process asks for that number, and then chooses a greater one.
+   * Called when a duplicate of this process has been stopped, and the peer trusts this member
+   * again. The peer may have stored a higher start number from the duplicate. This process asks for
+   * that number, and then chooses a greater one.
    */
   void outlives(NodeId peer) {
     outlives = true;

@@ -9,7 +9,8 @@ import io.pekkoraft.role.context.NodeContext;
  * <ul>
  *   <li>A pre-vote is granted after its round has expired.
  *   <li>An election times out with votes missing, and the next pre-vote is won at once. The voters
- *       are reachable, so a disk was too slow. The late vote itself never arrives, because the next term cancels a vote that is still being written.
+ *       are reachable, so a disk was too slow. The late vote itself never arrives, because the next
+ *       term cancels a vote that is still being written.
  * </ul>
  *
  * <p>Both cases require a reply, so a long outage does not delay the election that follows it. The

@@ -26,7 +26,10 @@ public final class ElectionTimer {
   /** Whether this follower has heard a leader, and its connection has not closed since. */
   private boolean hasLeader;
 
-  /** The latest term whose leader has resigned. Late appends of that term do not undo the resignation. */
+  /**
+   * The latest term whose leader has resigned. Late appends of that term do not undo the
+   * resignation.
+   */
   private long resignedTerm;
 
   public ElectionTimer(
@@ -41,7 +44,10 @@ public final class ElectionTimer {
   }
 
   /**
-   * Shortens the first timeout, so that a group elects its leader sooner after a full restart. This applies only if leader stickiness has already expired while the member read its log. The member still waits for the random part of the timeout, plus a few heartbeat intervals in case a leader exists.
+   * Shortens the first timeout, so that a group elects its leader sooner after a full restart. This
+   * applies only if leader stickiness has already expired while the member read its log. The member
+   * still waits for the random part of the timeout, plus a few heartbeat intervals in case a leader
+   * exists.
    */
   public void countRecovery() {
     RoleSettings settings = node.settings();
@@ -104,7 +110,9 @@ public final class ElectionTimer {
   }
 
   /**
-   * Returns how much longer to wait after the normal timeout; 0 or less means not to wait. The follower waits longer if elections are slow, or if the silent leader's process still responds. Either condition can end at any moment, so the result is at most one timeout.
+   * Returns how much longer to wait after the normal timeout; 0 or less means not to wait. The
+   * follower waits longer if elections are slow, or if the silent leader's process still responds.
+   * Either condition can end at any moment, so the result is at most one timeout.
    */
   public long extraNanos() {
     if (isLeaderExcused()) {

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks each voter's promise not to vote for another candidate for a while (leader stickiness). No other leader can be elected while the promises of a majority hold.
+ * Tracks each voter's promise not to vote for another candidate for a while (leader stickiness). No
+ * other leader can be elected while the promises of a majority hold.
  */
 final class LeaseProof {
   private final NodeContext node;

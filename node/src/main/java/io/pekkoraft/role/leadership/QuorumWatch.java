@@ -7,7 +7,9 @@ import java.util.Map;
 
 /**
  * Measures how long a leader has had no reply from a majority (thesis 6.2). It counts <em>running
- * time</em>, in which the gap between two heartbeat ticks is capped at two intervals. Because of the cap, a leader whose process was paused has time to read its queued replies. Late ticks still count, so an isolated leader steps down even if its timer is always a little late.
+ * time</em>, in which the gap between two heartbeat ticks is capped at two intervals. Because of
+ * the cap, a leader whose process was paused has time to read its queued replies. Late ticks still
+ * count, so an isolated leader steps down even if its timer is always a little late.
  *
  * <p>Leases do not depend on this class. They use the send times of acknowledged messages.
  */
@@ -70,14 +72,17 @@ public final class QuorumWatch {
   }
 
   /**
-   * Returns whether this leader accepts requests. It does if a majority has replied recently, or if {@link ProcessWatch} allows the silent voters more time.
+   * Returns whether this leader accepts requests. It does if a majority has replied recently, or if
+   * {@link ProcessWatch} allows the silent voters more time.
    */
   public boolean isHeard() {
     return quietNanos() < node.settings().leaseNanos() || isMajorityExcused();
   }
 
   /**
-   * Returns whether this leader must step down for lack of a majority. A new leader uses the longer timeout {@code firstAnswersNanos} until it has seen quick replies, because a congested network delivers messages in bursts.
+   * Returns whether this leader must step down for lack of a majority. A new leader uses the longer
+   * timeout {@code firstAnswersNanos} until it has seen quick replies, because a congested network
+   * delivers messages in bursts.
    */
   public boolean isLost() {
     return quietNanos() >= node.settings().electionTimeoutNanos()

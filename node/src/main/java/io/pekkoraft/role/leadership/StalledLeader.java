@@ -77,7 +77,10 @@ final class StalledLeader {
     return disk && target == null;
   }
 
-  /** Transfers the leadership so that this member can replace its damaged store. Only a follower can fetch a snapshot from a voter. */
+  /**
+   * Transfers the leadership so that this member can replace its damaged store. Only a follower can
+   * fetch a snapshot from a voter.
+   */
   private void makeWayForRepair() {
     if (damageSeenAt == 0) {
       damageSeenAt = node.state().log().lastIndex();

@@ -13,7 +13,9 @@ import io.pekkoraft.state.NodeState;
 import java.util.List;
 
 /**
- * Lets a leader whose state machine has failed fetch a snapshot from a learner. Normally {@link StalledLeader} transfers the leadership to a voter with a working state machine. That is impossible if only learners have one, because a learner cannot lead.
+ * Lets a leader whose state machine has failed fetch a snapshot from a learner. Normally {@link
+ * StalledLeader} transfers the leadership to a voter with a working state machine. That is
+ * impossible if only learners have one, because a learner cannot lead.
  */
 public final class StateFromLearners {
   private final NodeContext node;

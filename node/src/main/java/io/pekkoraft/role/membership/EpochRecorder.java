@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the group's epoch to the log, once the replicated state needs it and all members support that entry. The epoch is needed to build the ids of effects, and after the session table has refused a request. The entry is written as late as possible, because older releases cannot read it, so it rules out a downgrade. An instance lasts for one term.
+ * Writes the group's epoch to the log, once the replicated state needs it and all members support
+ * that entry. The epoch is needed to build the ids of effects, and after the session table has
+ * refused a request. The entry is written as late as possible, because older releases cannot read
+ * it, so it rules out a downgrade. An instance lasts for one term.
  */
 public final class EpochRecorder {
 
@@ -60,7 +63,9 @@ public final class EpochRecorder {
   }
 
   /**
-   * Returns whether effects may run now. Effects wait while the epoch is about to be written, because that changes their ids. Once this method returns true, the ids stay fixed for all entries that the state machine has received so far.
+   * Returns whether effects may run now. Effects wait while the epoch is about to be written,
+   * because that changes their ids. Once this method returns true, the ids stay fixed for all
+   * entries that the state machine has received so far.
    */
   public boolean releasesEffects() {
     if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {

@@ -16,7 +16,8 @@ import java.util.List;
 /**
  * Holds back the first commands of a new group until the newest state machine version that all
  * members support is active. Every log begins with version 1, which may have bugs that later
- * versions fix. A group that already has commands never waits, or it would stall whenever a rolling upgrade takes a member down.
+ * versions fix. A group that already has commands never waits, or it would stall whenever a rolling
+ * upgrade takes a member down.
  *
  * <p>This class only delays commands, and leaves the choice of the version to {@link
  * VersionUpgrade}. An instance lasts for one term.

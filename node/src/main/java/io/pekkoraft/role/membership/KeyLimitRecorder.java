@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Writes this leader's limit on idempotency keys to the log. Members take the limit from the log
  * and never from their own settings, so they all refuse the same commands.
  *
- * <p>Release 0.3.0 cannot read such an entry, so the first one is postponed until the key table is a quarter full. All members must support the entry, including witnesses, because they receive short entries with their payload. An instance lasts for one term.
+ * <p>Release 0.3.0 cannot read such an entry, so the first one is postponed until the key table is
+ * a quarter full. All members must support the entry, including witnesses, because they receive
+ * short entries with their payload. An instance lasts for one term.
  */
 public final class KeyLimitRecorder {
   private static final int USED_PART = 4;

@@ -273,7 +273,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Ends a change that cannot be completed. A refusal promises the caller that the voters are unchanged, so a change that has already begun is reported as unknown instead.
+   * Ends a change that cannot be completed. A refusal promises the caller that the voters are
+   * unchanged, so a change that has already begun is reported as unknown instead.
    */
   private static void refuse(PendingChange present, Refusal why, String explanation) {
     present.request.complete(

@@ -28,7 +28,8 @@ public final class PeerLiveness {
     @Nullable Long steadyNanos;
 
     /**
-     * The time since which the follower has kept up with both storing and applying entries. It is a reading of the monotonic clock, so it includes time asleep.
+     * The time since which the follower has kept up with both storing and applying entries. It is a
+     * reading of the monotonic clock, so it includes time asleep.
      */
     @Nullable Long fitSinceNanos;
 
@@ -96,7 +97,8 @@ public final class PeerLiveness {
   }
 
   /**
-   * Records that the group falls asleep. Unreachable members count as silent during the sleep, because the leader would be woken if they returned.
+   * Records that the group falls asleep. Unreachable members count as silent during the sleep,
+   * because the leader would be woken if they returned.
    */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();

@@ -5,7 +5,9 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
 
 /**
- * Tests the members' disks with an empty entry before the leader changes the voters. A joint configuration cannot be undone, and blocks all writes if its majority depends on a broken disk. In an idle group, such a disk looks healthy until it has something to store.
+ * Tests the members' disks with an empty entry before the leader changes the voters. A joint
+ * configuration cannot be undone, and blocks all writes if its majority depends on a broken disk.
+ * In an idle group, such a disk looks healthy until it has something to store.
  */
 public final class TrialWrite {
   /** A trial expires if no change has checked it for this many election timeouts. */
@@ -27,7 +29,8 @@ public final class TrialWrite {
   }
 
   /**
-   * Returns whether a majority of {@code next} has stored a recent trial entry. Appends a trial entry if there is no recent one. A configuration that only changes learners needs no trial.
+   * Returns whether a majority of {@code next} has stored a recent trial entry. Appends a trial
+   * entry if there is no recent one. A configuration that only changes learners needs no trial.
    */
   boolean permits(Configuration next) {
     if (!next.isJoint()) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Activates the next state machine version with a log entry, once all members that apply commands
- * support it. That includes learners, and members that are joining or leaving. A majority is not enough, because the members that are not yet upgraded would stop applying commands.
+ * support it. That includes learners, and members that are joining or leaving. A majority is not
+ * enough, because the members that are not yet upgraded would stop applying commands.
  *
  * <p>A reported version does not count if the member has since restarted or gone silent, because it
  * may return with an older state machine.

@@ -66,7 +66,9 @@ final class Freshness {
    * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must
    * not use it.
    *
-   * <p>The frozen age is also capped. A group sleeps only when all members have applied everything, so a high age can only be due to late messages. Without the cap, the member would fail its readiness check for the whole sleep.
+   * <p>The frozen age is also capped. A group sleeps only when all members have applied everything,
+   * so a high age can only be due to late messages. Without the cap, the member would fail its
+   * readiness check for the whole sleep.
    */
   void pause() {
     long now = node.monotonicNanos();

@@ -71,7 +71,8 @@ public final class Reads {
   }
 
   /**
-   * Called when the member falls asleep or wakes. Time asleep counts towards the age of the state when a read checks it, but not when the status reports it.
+   * Called when the member falls asleep or wakes. Time asleep counts towards the age of the state
+   * when a read checks it, but not when the status reports it.
    */
   public void sleeps(boolean asleep) {
     if (asleep) {

@@ -75,7 +75,10 @@ public final class CommandAdmission {
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 
-  /** Checks a request to skip a command. It is accepted even while other commands are refused, because the skip may be the repair. */
+  /**
+   * Checks a request to skip a command. It is accepted even while other commands are refused,
+   * because the skip may be the repair.
+   */
   private @Nullable Outcome refusalOfSkip(SkippedEntry skip, List<LogEntry> before) {
     for (LogEntry entry : before) {
       if (entry.kind() == LogEntry.Kind.SKIP

@@ -5,7 +5,10 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends an extra heartbeat shortly after a commit. Followers normally learn of a commit from the next append. If no append follows, they would otherwise wait up to a whole heartbeat interval. One extra heartbeat covers all commits until the timer fires, so the cost does not grow with the load.
+ * Sends an extra heartbeat shortly after a commit. Followers normally learn of a commit from the
+ * next append. If no append follows, they would otherwise wait up to a whole heartbeat interval.
+ * One extra heartbeat covers all commits until the timer fires, so the cost does not grow with the
+ * load.
  */
 public final class CommitNotices {
   /** Pekko's scheduler rounds this up to its tick, which is 10 ms by default. */

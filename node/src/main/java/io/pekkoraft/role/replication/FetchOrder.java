@@ -113,7 +113,8 @@ final class FetchOrder implements SnapshotDelivery {
 
   /**
    * Asks the other followers to keep the log after the snapshot, because one of them may be the
-   * next leader. The fetching follower makes the same request, but if it has just started, its request may arrive after they have compacted their logs.
+   * next leader. The fetching follower makes the same request, but if it has just started, its
+   * request may arrive after they have compacted their logs.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {

@@ -41,7 +41,10 @@ final class HeartbeatSender {
   }
 
   /**
-   * Sends a heartbeat to the chosen followers. Even a lagging follower gets the leader's commit index, so that it can refuse to vote for candidates that lack the committed entries. The index is sent only if its entry is from the current term, because the follower assumes that term for it.
+   * Sends a heartbeat to the chosen followers. Even a lagging follower gets the leader's commit
+   * index, so that it can refuse to vote for candidates that lack the committed entries. The index
+   * is sent only if its entry is from the current term, because the follower assumes that term for
+   * it.
    */
   void sendTo(Predicate<Progress> chosen) {
     long now = clock.stamp();
@@ -66,7 +69,10 @@ final class HeartbeatSender {
   }
 
   /**
-   * Returns whether to send this follower a heartbeat now. In a group that may sleep, heartbeats are skipped while an earlier one is unanswered. Many such groups can wake at once, and more messages would worsen the congestion. The gap is at most half an election timeout, so no follower times out.
+   * Returns whether to send this follower a heartbeat now. In a group that may sleep, heartbeats
+   * are skipped while an earlier one is unanswered. Many such groups can wake at once, and more
+   * messages would worsen the congestion. The gap is at most half an election timeout, so no
+   * follower times out.
    */
   boolean isDue(Progress progress) {
     RoleSettings settings = node.settings();
@@ -104,7 +110,9 @@ final class HeartbeatSender {
   }
 
   /**
-   * Returns the result hashes to send to a follower. They may include entries that the follower has not applied yet. If it then takes over the leadership, it can still check all results that this leader has returned to clients.
+   * Returns the result hashes to send to a follower. They may include entries that the follower has
+   * not applied yet. If it then takes over the leadership, it can still check all results that this
+   * leader has returned to clients.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
     long differsBy = progress.differsBy();

@@ -104,7 +104,9 @@ public final class Progress {
   }
 
   /**
-   * Returns whether the follower keeps up with the leader. This becomes true once the follower has been sent the whole log. It becomes false when the follower is silent or makes no progress for {@code patienceNanos}.
+   * Returns whether the follower keeps up with the leader. This becomes true once the follower has
+   * been sent the whole log. It becomes false when the follower is silent or makes no progress for
+   * {@code patienceNanos}.
    */
   boolean keepsUp(long nowNanos, long lastIndex, long patienceNanos) {
     if (matchIndex >= lastIndex) {

@@ -146,7 +146,9 @@ public final class Replication {
   }
 
   /**
-   * Returns the latest time at which this member was certainly still the leader. It is the send time of the latest message that a majority has acknowledged. As for commits, a restarted voter counts only after it has reported its start number.
+   * Returns the latest time at which this member was certainly still the leader. It is the send
+   * time of the latest message that a majority has acknowledged. As for commits, a restarted voter
+   * counts only after it has reported its start number.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();

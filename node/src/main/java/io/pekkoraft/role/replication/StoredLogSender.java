@@ -50,7 +50,9 @@ final class StoredLogSender {
   }
 
   /**
-   * Speeds up the search for the last matching entry when it lies in the part of the log that is only on disk. The terms of those entries are not in memory, so stepping back would cost one disk read per entry. The search instead jumps to an entry that the follower is known to have.
+   * Speeds up the search for the last matching entry when it lies in the part of the log that is
+   * only on disk. The terms of those entries are not in memory, so stepping back would cost one
+   * disk read per entry. The search instead jumps to an entry that the follower is known to have.
    */
   void skipConflict(Progress progress, long refusedIndex) {
     long shared = compaction.absent().sharedIndex();
@@ -109,7 +111,10 @@ final class StoredLogSender {
     }
   }
 
-  /** Returns whether the entry is still part of the log. The read may have begun in an earlier term, and the entry may have been replaced since. */
+  /**
+   * Returns whether the entry is still part of the log. The read may have begun in an earlier term,
+   * and the entry may have been replaced since.
+   */
   private boolean isOfThisLog(LogEntry entry) {
     RaftLog log = node.state().log();
     return entry.index() < log.base().index() || log.holds(entry);
@@ -141,7 +146,8 @@ final class StoredLogSender {
   }
 
   /**
-   * Returns the exclusive end of the entries that fit into one append. The first entry is always included.
+   * Returns the exclusive end of the entries that fit into one append. The first entry is always
+   * included.
    */
   private int endOfAppend(List<LogEntry> entries, int first, int end) {
     int most = Math.min(end, first + node.settings().maxAppendEntries());

@@ -4,7 +4,11 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.StallDetector;
 
 /**
- * Limits the entries that a leader sends to a witness. A witness stores no payloads, so its log would usually be ahead of those of the full voters. After a crash of the leader, it would then refuse to vote for any of them. A witness therefore gets an entry only after every full voter, including the leader, has it on disk. Voters that have fallen behind are not waited for, but at least one full voter must have the entry.
+ * Limits the entries that a leader sends to a witness. A witness stores no payloads, so its log
+ * would usually be ahead of those of the full voters. After a crash of the leader, it would then
+ * refuse to vote for any of them. A witness therefore gets an entry only after every full voter,
+ * including the leader, has it on disk. Voters that have fallen behind are not waited for, but at
+ * least one full voter must have the entry.
  */
 final class WitnessLimit {
   private final NodeContext node;

@@ -149,7 +149,8 @@ abstract class ForwardedRequest implements ClientRequest {
   }
 
   /**
-   * Replaces a result that is too large to send with {@code Indeterminate}. The peer then gets the result from its own state machine.
+   * Replaces a result that is too large to send with {@code Indeterminate}. The peer then gets the
+   * result from its own state machine.
    */
   private Outcome sendable(Outcome outcome) {
     return outcome instanceof Outcome.Committed done && done.result().length > maxResultBytes

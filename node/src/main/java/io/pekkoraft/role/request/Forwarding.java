@@ -18,7 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements both sides of forwarding. A follower sends its clients' commands to the leader. The leader handles them like local requests, and sends the outcomes back. {@link Forwards} tracks the pending requests on the follower.
+ * Implements both sides of forwarding. A follower sends its clients' commands to the leader. The
+ * leader handles them like local requests, and sends the outcomes back. {@link Forwards} tracks the
+ * pending requests on the follower.
  */
 public final class Forwarding {
   private final NodeContext node;
@@ -71,7 +73,8 @@ public final class Forwarding {
   /**
    * Passes the leader's outcomes on to the clients.
    *
-   * @param isFinal tests whether a {@code NotLeader} or {@code NoLeader} refusal should go to the client instead of being retried
+   * @param isFinal tests whether a {@code NotLeader} or {@code NoLeader} refusal should go to the
+   *     client instead of being retried
    * @return the refused requests that should be retried with another leader
    */
   public List<ClientRequest> answered(ForwardReply reply, Predicate<Outcome> isFinal) {

@@ -340,7 +340,10 @@ public final class Forwards {
     }
   }
 
-  /** Settles the requests of all earlier terms, because no further entry of those terms can be committed. */
+  /**
+   * Settles the requests of all earlier terms, because no further entry of those terms can be
+   * committed.
+   */
   private void settleBefore(long term) {
     InTerm oldest = terms.peekFirst();
     while (oldest != null && oldest.term < term) {

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds requests during a leadership transfer, instead of refusing them. This happens on the old leader, on the new leader, and on each member that voted for the new leader. Afterwards the requests go to whichever member leads. Their deadlines keep running while they are held.
+ * Holds requests during a leadership transfer, instead of refusing them. This happens on the old
+ * leader, on the new leader, and on each member that voted for the new leader. Afterwards the
+ * requests go to whichever member leads. Their deadlines keep running while they are held.
  */
 public final class HeldRequests {
   private final RoleSettings settings;

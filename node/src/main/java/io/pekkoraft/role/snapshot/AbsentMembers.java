@@ -8,7 +8,8 @@ import io.pekkoraft.role.context.NodeContext;
  * snapshot. Every member keeps that log, because any of them may be the leader when the absent
  * member returns.
  *
- * <p>Only the storage layer knows how much of that log is really still on disk. So a leader tries to read the entries, and falls back to a snapshot if they are gone.
+ * <p>Only the storage layer knows how much of that log is really still on disk. So a leader tries
+ * to read the entries, and falls back to a snapshot if they are gone.
  */
 public final class AbsentMembers {
   private final NodeContext node;
@@ -45,7 +46,10 @@ public final class AbsentMembers {
     missingIndex = Math.max(missingIndex, index);
   }
 
-  /** Returns the part of the log to keep. It includes the entry at {@code sharedIndex}, because an append must name the term of the preceding entry. */
+  /**
+   * Returns the part of the log to keep. It includes the entry at {@code sharedIndex}, because an
+   * append must name the term of the preceding entry.
+   */
   KeptLog keptLog() {
     return size.isLarge()
         ? new KeptLog(sharedIndex, node.settings().snapshots().keptLogBytes(), size.bytes())

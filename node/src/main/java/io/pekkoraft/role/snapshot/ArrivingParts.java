@@ -34,7 +34,8 @@ public final class ArrivingParts {
   }
 
   /**
-   * Stores a part, and remembers which message of the leader the reply will refer to. If the part was fetched rather than sent by the leader, the caller passes the leader's latest message.
+   * Stores a part, and remembers which message of the leader the reply will refer to. If the part
+   * was fetched rather than sent by the leader, the caller passes the leader's latest message.
    *
    * @param term the term of the leader's message
    * @param sentNanos the send time of the leader's message, on the leader's clock

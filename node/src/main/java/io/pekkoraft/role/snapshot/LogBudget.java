@@ -10,7 +10,11 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 
 /**
- * Limits the size of the log. The heap budget is {@code retained-log-bytes}, and shrinks if the other groups of the process need the memory ({@link NodePorts#logAllowance}). If snapshots are large, applied commands are <em>unloaded</em>, which means that they are kept only on disk ({@link UnloadRule}). They then count towards a separate disk budget. A snapshot is due when either budget is used up.
+ * Limits the size of the log. The heap budget is {@code retained-log-bytes}, and shrinks if the
+ * other groups of the process need the memory ({@link NodePorts#logAllowance}). If snapshots are
+ * large, applied commands are <em>unloaded</em>, which means that they are kept only on disk
+ * ({@link UnloadRule}). They then count towards a separate disk budget. A snapshot is due when
+ * either budget is used up.
  */
 public final class LogBudget {
 
@@ -93,7 +97,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full, also counting the commands that a failed member has unloaded beyond the disk limit.
+   * Returns whether the log is full, also counting the commands that a failed member has unloaded
+   * beyond the disk limit.
    */
   boolean isExceeded() {
     return !hasRoom()
@@ -157,7 +162,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full because snapshots fail. Commands are then throttled by {@link RepairRateLimit}.
+   * Returns whether the log is full because snapshots fail. Commands are then throttled by {@link
+   * RepairRateLimit}.
    */
   public boolean awaitsRepair() {
     return isUnwritable() && (!hasRoom() || exceedsKeptLog(0));

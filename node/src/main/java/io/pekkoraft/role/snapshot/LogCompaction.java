@@ -100,7 +100,10 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns {@link #oldestStateIndex} for the report to the leader, or the snapshot index if this member has lost its store. Reporting an unknown index could keep the leader from skipping a command, and the peers may be unable to send this member a snapshot until that command is skipped.
+   * Returns {@link #oldestStateIndex} for the report to the leader, or the snapshot index if this
+   * member has lost its store. Reporting an unknown index could keep the leader from skipping a
+   * command, and the peers may be unable to send this member a snapshot until that command is
+   * skipped.
    */
   public long reportedStateIndex() {
     long oldest = oldestStateIndex();
@@ -273,7 +276,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns whether the throttling of snapshots must be lifted. It is lifted when a caller has waited too long, or the log has used half of its limit. It is also lifted when applying stalls, because commits may depend on the member that is receiving the snapshot.
+   * Returns whether the throttling of snapshots must be lifted. It is lifted when a caller has
+   * waited too long, or the log has used half of its limit. It is also lifted when applying stalls,
+   * because commits may depend on the member that is receiving the snapshot.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -437,7 +442,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Called when a received snapshot replaces the state but not the log. Once it is restored, the log is compacted as after a local snapshot.
+   * Called when a received snapshot replaces the state but not the log. Once it is restored, the
+   * log is compacted as after a local snapshot.
    */
   @Override
   public void received(SnapshotDescriptor snapshot) {

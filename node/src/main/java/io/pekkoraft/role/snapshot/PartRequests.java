@@ -78,7 +78,10 @@ final class PartRequests {
   }
 
   /**
-   * Returns whether to give up on a silent source. The silence must have lasted for the given time, and at least as long as the transfer had taken until then, because starting over would cost about that much. Some retries must have failed too, because this process may merely have been paused.
+   * Returns whether to give up on a silent source. The silence must have lasted for the given time,
+   * and at least as long as the transfer had taken until then, because starting over would cost
+   * about that much. Some retries must have failed too, because this process may merely have been
+   * paused.
    */
   boolean isSilentFor(long atLeastNanos) {
     long silentNanos = node.monotonicNanos() - progressedNanos;

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Rate-limits commands while the log is full because no snapshot can be written. Some commands must
- * get through, because only a command can repair the state. Reserving space for that command would not work, because ordinary commands would use up the reserve.
+ * get through, because only a command can repair the state. Reserving space for that command would
+ * not work, because ordinary commands would use up the reserve.
  *
  * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its
  * size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
@@ -30,7 +31,8 @@ final class RepairRateLimit {
   }
 
   /**
-   * Returns whether a follower may accept these entries. A follower incurs only half the debt, so that it can keep up with its leader.
+   * Returns whether a follower may accept these entries. A follower incurs only half the debt, so
+   * that it can keep up with its leader.
    */
   boolean admits(List<LogEntry> entries, long nowNanos) {
     payOff(nowNanos);

@@ -72,7 +72,8 @@ public final class ServedSnapshots {
   }
 
   /**
-   * Sends a part that was read from disk to the member that is fetching it. Other parts are ignored, because they belong to a snapshot that the leader is pushing.
+   * Sends a part that was read from disk to the member that is fetching it. Other parts are
+   * ignored, because they belong to a snapshot that the leader is pushing.
    */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();

@@ -62,11 +62,15 @@ public final class SnapshotFetch {
   /** Null until the source has offered a snapshot. */
   private @Nullable PartRequests parts;
 
-  /** The snapshot being fetched. Peers are asked to keep the log after it until this member has caught up. */
+  /**
+   * The snapshot being fetched. Peers are asked to keep the log after it until this member has
+   * caught up.
+   */
   private @Nullable SnapshotDescriptor kept;
 
   /**
-   * The snapshot that is completely stored, if any. The fetch is repeated until the snapshot can be installed, and this field prevents repeated reports to the observer.
+   * The snapshot that is completely stored, if any. The fetch is repeated until the snapshot can be
+   * installed, and this field prevents repeated reports to the observer.
    */
   private @Nullable SnapshotDescriptor whole;
 

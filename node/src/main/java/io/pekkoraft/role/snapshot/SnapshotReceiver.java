@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces
  * the whole log and the state.
  *
- * <p>If the log already has the snapshot's last entry, the follower ignores the snapshot and applies its own entries. The paper instead installs the snapshot and keeps the later entries. Here that could leave a stored log whose recovery needs entries that have been deleted.
+ * <p>If the log already has the snapshot's last entry, the follower ignores the snapshot and
+ * applies its own entries. The paper instead installs the snapshot and keeps the later entries.
+ * Here that could leave a stored log whose recovery needs entries that have been deleted.
  */
 public final class SnapshotReceiver {
   private final NodeContext node;

@@ -87,7 +87,8 @@ public final class StallDetector {
   }
 
   /**
-   * Returns the index that the state machine should have applied by now. It is the commit index at the time when the state machine last made progress.
+   * Returns the index that the state machine should have applied by now. It is the commit index at
+   * the time when the state machine last made progress.
    */
   public long dueIndex() {
     return dueIndex;

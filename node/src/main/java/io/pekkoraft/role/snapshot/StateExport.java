@@ -10,7 +10,9 @@ import io.pekkoraft.role.context.NodePorts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. Store commits and log compaction continue during the export, because the log could otherwise fill up. {@link Retention} keeps the exported file and the entries after it on disk.
+ * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. Store
+ * commits and log compaction continue during the export, because the log could otherwise fill up.
+ * {@link Retention} keeps the exported file and the entries after it on disk.
  */
 final class StateExport {
   private final NodeContext node;
@@ -46,7 +48,8 @@ final class StateExport {
   }
 
   /**
-   * Returns whether the snapshot may be written as a list of files. Members with unknown features are ignored, because a member always reports its features before it gets a snapshot.
+   * Returns whether the snapshot may be written as a list of files. Members with unknown features
+   * are ignored, because a member always reports its features before it gets a snapshot.
    */
   boolean mayBeList() {
     return node.understands(Feature.FILE_LISTS)

@@ -8,7 +8,10 @@ import io.pekkoraft.role.context.NodePorts;
 /** Tells whether the state is so large that writing or sending a snapshot is costly. */
 final class StateSize {
 
-  /** The size above which a state counts as large. A smaller state is sent within a second at the default rate. */
+  /**
+   * The size above which a state counts as large. A smaller state is sent within a second at the
+   * default rate.
+   */
   private static final long LARGE_BYTES = 32 << 20;
 
   private final NodeContext node;
@@ -30,7 +33,9 @@ final class StateSize {
 
   /**
    * Returns the fraction of the usual interval after which this member takes a snapshot: 1 for a
-   * small state, and otherwise between 0.7 and 1. Each member gets a different fraction, so that the members do not write large snapshots at the same time. The ratios of the fractions are irrational, so the snapshots do not coincide periodically either.
+   * small state, and otherwise between 0.7 and 1. Each member gets a different fraction, so that
+   * the members do not write large snapshots at the same time. The ratios of the fractions are
+   * irrational, so the snapshots do not coincide periodically either.
    */
   double intervalShare() {
     if (!isLarge()) {

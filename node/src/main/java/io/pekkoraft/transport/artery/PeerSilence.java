@@ -21,7 +21,8 @@ final class PeerSilence {
   private static final int TICKS_AFTER_OPEN_PORT = 4;
 
   /**
-   * The number of failed connection attempts that indicate a partition. One is not enough, because local overload can make an attempt fail.
+   * The number of failed connection attempts that indicate a partition. One is not enough, because
+   * local overload can make an attempt fail.
    */
   private static final int TRIES_OF_A_CUT = 3;
 

@@ -87,7 +87,10 @@ public final class Reconnector {
         });
   }
 
-  /** Handles a message. An incompatible Pekko version may cause a linkage error here, which would end the JVM if it were not caught. */
+  /**
+   * Handles a message. An incompatible Pekko version may cause a linkage error here, which would
+   * end the JVM if it were not caught.
+   */
   private Behavior<Object> onMessage(Object message) {
     try {
       handle(message);
@@ -134,7 +137,10 @@ public final class Reconnector {
     }
   }
 
-  /** Sends a probe to the peer's root guardian. An actor selection would not do, because a peer in Pekko's {@code untrusted-mode} drops messages to selections. */
+  /**
+   * Sends a probe to the peer's root guardian. An actor selection would not do, because a peer in
+   * Pekko's {@code untrusted-mode} drops messages to selections.
+   */
   static void probe(ActorSystem<?> system, UniqueAddress peer, ActorRef<Object> replyTo) {
     ((ExtendedActorSystem) Adapter.toClassic(system))
         .provider()
@@ -142,7 +148,10 @@ public final class Reconnector {
         .tell(new Identify(peer.uid()), Adapter.toClassic(replyTo));
   }
 
-  /** Tests whether the peer's port accepts a connection. The connection closes by itself when the temporary actor of the ask stops. */
+  /**
+   * Tests whether the peer's port accepts a connection. The connection closes by itself when the
+   * temporary actor of the ask stops.
+   */
   private void tryPort(UniqueAddress peer) {
     Address address = peer.address();
     InetSocketAddress port =

@@ -99,7 +99,9 @@ public final class CertificateExpiry {
   }
 
   /**
-   * Returns how long before the expiry the warnings begin. This is at most a quarter of the lifetime, so a short-lived certificate causes no warning if it is renewed as usual, with a third of its lifetime left.
+   * Returns how long before the expiry the warnings begin. This is at most a quarter of the
+   * lifetime, so a short-lived certificate causes no warning if it is renewed as usual, with a
+   * third of its lifetime left.
    */
   private static Duration notice(X509Certificate certificate) {
     Duration quarter =

@@ -25,7 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The key store and trust store of an actor system, loaded again when their files change. Artery
- * and the direct connections share one instance, so they always present the same certificate. The files are polled on the blocking dispatcher. They cannot be read when Artery requests an SSL engine, because that may happen on a thread that also runs members.
+ * and the direct connections share one instance, so they always present the same certificate. The
+ * files are polled on the blocking dispatcher. They cannot be read when Artery requests an SSL
+ * engine, because that may happen on a thread that also runs members.
  */
 public final class KeyStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(KeyStores.class);

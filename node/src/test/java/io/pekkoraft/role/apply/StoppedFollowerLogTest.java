@@ -25,7 +25,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the log of a follower whose state machine has failed. The log's heap limit allows 16 entries with their commands, or 216 entries whose commands are only on disk.
+ * Tests the log of a follower whose state machine has failed. The log's heap limit allows 16
+ * entries with their commands, or 216 entries whose commands are only on disk.
  */
 class StoppedFollowerLogTest {
   private static final int COMMAND = 1000;
@@ -103,7 +104,10 @@ class StoppedFollowerLogTest {
     assertThat(offerThrough(300)).isBetween(50L, 90L);
   }
 
-  /** The other members may have failed at the same command, and need this member to commit the entry that skips it. */
+  /**
+   * The other members may have failed at the same command, and need this member to commit the entry
+   * that skips it.
+   */
   @Test
   void a_follower_without_a_snapshot_source_accepts_all_entries() {
     loseStore();

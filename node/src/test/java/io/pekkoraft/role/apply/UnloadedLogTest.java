@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests a log that keeps commands only on disk, so that large snapshots are taken less often
- * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot has the size of 20 commands.
+ * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot has the size of 20
+ * commands.
  */
 class UnloadedLogTest {
   private static final int COMMAND = 10_000;

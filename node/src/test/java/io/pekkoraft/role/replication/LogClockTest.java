@@ -62,7 +62,10 @@ class LogClockTest {
     assertThat(last(leader).logTimeNanos()).isEqualTo(first + 500 * MILLI);
   }
 
-  /** The time to live of a command appended meanwhile counts from the last log time of the previous leader. */
+  /**
+   * The time to live of a command appended meanwhile counts from the last log time of the previous
+   * leader.
+   */
   @Test
   void log_time_stands_still_until_a_new_leader_has_applied_its_first_entry() {
     RoleUnderTest leader = caughtUp();

@@ -20,7 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how a member exports its state machine's store as a snapshot for member B. The leader is C. The log budget is smaller than one entry, so the store commits after every entry.
+ * Tests how a member exports its state machine's store as a snapshot for member B. The leader is C.
+ * The log budget is smaller than one entry, so the store commits after every entry.
  */
 class StateExportTest {
   private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);

@@ -194,7 +194,8 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void a_warning_is_logged_daily_for_two_weeks_before_expiry_and_an_error_after_it() throws IOException {
+  void a_warning_is_logged_daily_for_two_weeks_before_expiry_and_an_error_after_it()
+      throws IOException {
     CertificateExpiry expiry = expiry(ShownCertificates.of(provider()));
     assertThat(expiry.secondsLeft()).isNaN();
     checkOn(expiry, 0, 350);

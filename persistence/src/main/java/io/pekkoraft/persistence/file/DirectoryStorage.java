@@ -126,7 +126,10 @@ public final class DirectoryStorage implements Storage {
     }
   }
 
-  /** Flushes the parent of an existing directory, because the process that created the directory may have been killed before its own flush. */
+  /**
+   * Flushes the parent of an existing directory, because the process that created the directory may
+   * have been killed before its own flush.
+   */
   private static void flushParent(Path directory, Flush flush) throws IOException {
     Path parent = directory.getParent();
     try {

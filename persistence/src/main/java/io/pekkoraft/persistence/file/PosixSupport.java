@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Rejects Windows file systems, except in development. They lack the POSIX permissions that protect an application's data from other users, and Java cannot flush their directories.
+ * Rejects Windows file systems, except in development. They lack the POSIX permissions that protect
+ * an application's data from other users, and Java cannot flush their directories.
  */
 @InternalApi
 public final class PosixSupport {
@@ -28,7 +29,8 @@ public final class PosixSupport {
   }
 
   /**
-   * @throws FileSystemException if the path's file system lacks POSIX permissions, unless {@link #waive} was called for it
+   * @throws FileSystemException if the path's file system lacks POSIX permissions, unless {@link
+   *     #waive} was called for it
    */
   public static void require(Path path) throws FileSystemException {
     if (!isPresent(path) && !WAIVED.contains(path.getFileSystem())) {

@@ -161,7 +161,9 @@ public final class BackupFile {
   }
 
   /**
-   * Deletes the finished or unfinished file of a backup. The file of an incremental backup is renamed first. That prevents its writer from finishing it, and lets {@link #deleteUnfinished} complete the deletion after a crash.
+   * Deletes the finished or unfinished file of a backup. The file of an incremental backup is
+   * renamed first. That prevents its writer from finishing it, and lets {@link #deleteUnfinished}
+   * complete the deletion after a crash.
    */
   private static void discard(Path file, Path backup) throws IOException {
     if (!Files.exists(IncrementalBackup.directoryOf(backup))) {

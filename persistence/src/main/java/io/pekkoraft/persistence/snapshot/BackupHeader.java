@@ -44,7 +44,9 @@ public record BackupHeader(
     Instant time,
     long length,
     String contentHash) {
-  /** The placeholder for {@code time} if no majority has confirmed that the backup is up to date. */
+  /**
+   * The placeholder for {@code time} if no majority has confirmed that the backup is up to date.
+   */
   public static final Instant STALE = Instant.EPOCH;
 
   private static final String HEAD = "pekko-raft backup, format ";

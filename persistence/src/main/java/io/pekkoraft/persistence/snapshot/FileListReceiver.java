@@ -29,7 +29,9 @@ public final class FileListReceiver implements Closeable {
   private static final String SOURCE = "a received snapshot";
 
   /**
-   * The number of bytes to skip before requesting the next part. Skipping takes time, because each skipped file is hashed, and the sender releases its snapshot if it waits too long for a request.
+   * The number of bytes to skip before requesting the next part. Skipping takes time, because each
+   * skipped file is hashed, and the sender releases its snapshot if it waits too long for a
+   * request.
    */
   private static final long MAX_SKIPPED_BYTES_PER_PART = 256 << 20;
 

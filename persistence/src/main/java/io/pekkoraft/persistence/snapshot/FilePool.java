@@ -31,7 +31,8 @@ final class FilePool {
   private final Storage storage;
 
   /**
-   * The open holds. They are referenced weakly, because a backup's stream is never closed if the HTTP client disconnects before the response.
+   * The open holds. They are referenced weakly, because a backup's stream is never closed if the
+   * HTTP client disconnects before the response.
    */
   private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 

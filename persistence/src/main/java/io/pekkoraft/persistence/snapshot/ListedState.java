@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verified list of files, opened for a restore. The stream contains only the protocol's state (sessions, timers and effects). The files are kept until the stream is closed.
+ * A verified list of files, opened for a restore. The stream contains only the protocol's state
+ * (sessions, timers and effects). The files are kept until the stream is closed.
  */
 public final class ListedState extends ByteArrayInputStream {
 

@@ -67,7 +67,7 @@ final class JournalCommands {
               + " by-operator, they stay inactive instead. Until that start, "
               + (firstDamage.file().equals(STORE_FILE)
                   ? "that file can be put back from a copy of this directory: it identifies the"
-                        + " store, and never changes."
+                      + " store, and never changes."
                   : "the files can be put back from where they were moved to."));
     }
     return LogTool.DAMAGED;

@@ -206,7 +206,8 @@ final class StoredMembers {
   }
 
   /**
-   * Salvages a damaged log, or returns null if nothing is readable. A log that a node would refuse to open is salvaged only if logs are being collected.
+   * Salvages a damaged log, or returns null if nothing is readable. A log that a node would refuse
+   * to open is salvaged only if logs are being collected.
    */
   private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException damage)
       throws IOException {
@@ -222,7 +223,10 @@ final class StoredMembers {
     }
   }
 
-  /** Drops the event's commands, which might not fit into the heap. They are kept only if logs are being collected. */
+  /**
+   * Drops the event's commands, which might not fit into the heap. They are kept only if logs are
+   * being collected.
+   */
   private JournalEvent kept(JournalEvent event) {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;
   }

@@ -14,7 +14,8 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current store of a directory. Reopening replaces that store. If the disk is too full to open the store, the handle retries until there is room. Thread-safe.
+ * Holds the current store of a directory. Reopening replaces that store. If the disk is too full to
+ * open the store, the handle retries until there is room. Thread-safe.
  */
 public final class WalHandle {
   /** Opens the store. Blocks while the store is verified. */
@@ -71,7 +72,10 @@ public final class WalHandle {
     return !room.isDone();
   }
 
-  /** Runs the task at once, unless the disk is too full to open the store. In that case the task waits for free space. */
+  /**
+   * Runs the task at once, unless the disk is too full to open the store. In that case the task
+   * waits for free space.
+   */
   void afterWaitForRoom(Runnable task) {
     var unused = room.thenRun(task);
   }
@@ -87,7 +91,8 @@ public final class WalHandle {
   }
 
   /**
-   * Reopens a store that has detected damage. Reopening determines which ids have lost events. If the store is too damaged to open, an empty store replaces it.
+   * Reopens a store that has detected damage. Reopening determines which ids have lost events. If
+   * the store is too damaged to open, an empty store replaces it.
    *
    * @param setAside renames the damaged store's files before the new store is created
    */

@@ -113,7 +113,9 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter with a damaged log would look healthy, and the loss of a majority could go unnoticed. A watched log is reopened as soon as damage is detected, to find out which ids are affected.
+   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter with a
+   * damaged log would look healthy, and the loss of a majority could go unnoticed. A watched log is
+   * reopened as soon as damage is detected, to find out which ids are affected.
    *
    * @param journal the section of a journal's configuration; other plug-ins are not watched
    * @param onLoss called by any thread, possibly more than once, and also if the log cannot be

@@ -83,7 +83,9 @@ public final class CrashImages {
   }
 
   /**
-   * Sets a function that numbers the test's expectations at each crash point, for example by counting the confirmed writes. An image with the same files as an earlier one is visited again only if that number differs.
+   * Sets a function that numbers the test's expectations at each crash point, for example by
+   * counting the confirmed writes. An image with the same files as an earlier one is visited again
+   * only if that number differs.
    */
   public CrashImages expectations(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;

@@ -71,7 +71,10 @@ class DirectoryStorageTest {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /** Without a flush of its parent, a power loss could remove a new directory with all its acknowledged data. */
+  /**
+   * Without a flush of its parent, a power loss could remove a new directory with all its
+   * acknowledged data.
+   */
   @Test
   void each_directory_that_is_created_is_made_durable_in_its_parent() throws IOException {
     Path deep = parent.resolve("one/two/three");

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Timeout;
 class MutatedSnapshotTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
-  /** The number of warm-up reads. They are not measured, so that class loading does not count as allocation. */
+  /**
+   * The number of warm-up reads. They are not measured, so that class loading does not count as
+   * allocation.
+   */
   private static final int WARM_UP = 500;
 
   private static final String ID = "some-id";

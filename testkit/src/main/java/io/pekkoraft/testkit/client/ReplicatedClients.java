@@ -44,7 +44,9 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
     return new ReplicatedClients(definition, shared);
   }
 
-  /** Returns the argument. Throws if it is null, which means that the test has no replicated state. */
+  /**
+   * Returns the argument. Throws if it is null, which means that the test has no replicated state.
+   */
   public static ReplicatedClients required(@Nullable ReplicatedClients clients) {
     if (clients == null) {
       throw new IllegalStateException(

@@ -1,5 +1,6 @@
 /**
- * The model of a disk that loses power. This package must not depend on the rest of the test kit, because it is also compiled into the tests of the module {@code persistence}.
+ * The model of a disk that loses power. This package must not depend on the rest of the test kit,
+ * because it is also compiled into the tests of the module {@code persistence}.
  */
 @InternalApi
 @NullMarked

@@ -16,7 +16,10 @@ public final class CopiedMembers {
   private final int machines;
   private final List<SimulatedMember> copies = new ArrayList<>();
 
-  /** For each sender, the process that receives its messages to a given member id. Without an entry, the original member receives them. */
+  /**
+   * For each sender, the process that receives its messages to a given member id. Without an entry,
+   * the original member receives them.
+   */
   private final Map<SimulatedMember, Map<NodeId, SimulatedMember>> routes = new HashMap<>();
 
   CopiedMembers(Simulator simulation, int machines) {
@@ -46,12 +49,18 @@ public final class CopiedMembers {
     return copy;
   }
 
-  /** Makes the process {@code to} receive all messages that {@code from} addresses to {@code to.id()}. */
+  /**
+   * Makes the process {@code to} receive all messages that {@code from} addresses to {@code
+   * to.id()}.
+   */
   public void route(SimulatedMember from, SimulatedMember to) {
     routes.computeIfAbsent(from, sender -> new HashMap<>()).put(to.id(), to);
   }
 
-  /** Returns the process that receives the sender's messages to this member id, or null if the id is unknown. */
+  /**
+   * Returns the process that receives the sender's messages to this member id, or null if the id is
+   * unknown.
+   */
   @Nullable SimulatedMember reachedBy(SimulatedMember from, NodeId name) {
     SimulatedMember member = simulation.member(name);
     return copies.isEmpty() || member == null

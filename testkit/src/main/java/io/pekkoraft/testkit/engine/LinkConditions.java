@@ -6,7 +6,8 @@ import java.util.SplittableRandom;
  * The loss, duplication and delay of messages on a one-way link.
  *
  * @param drop the probability that a message is lost
- * @param duplicate the probability that a message is duplicated. A duplicated message gets a third copy with the same probability
+ * @param duplicate the probability that a message is duplicated. A duplicated message gets a third
+ *     copy with the same probability
  * @param reorder whether messages may overtake each other
  * @param tail the probability of an additional delay of up to {@code tailNanos}
  */

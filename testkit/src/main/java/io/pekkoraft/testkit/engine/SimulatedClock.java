@@ -33,7 +33,10 @@ public final class SimulatedClock {
     return new SimulatedClock(origin, rate);
   }
 
-  /** Returns a factor between -1 and 1. One value in three is close to a limit, because extreme drift is the hardest case for leases. */
+  /**
+   * Returns a factor between -1 and 1. One value in three is close to a limit, because extreme
+   * drift is the hardest case for leases.
+   */
   private static double driftFactor(RandomGenerator random) {
     boolean worst = random.nextInt(3) == 0;
     return worst ? random.nextInt(2) * 1.998 - 0.999 : random.nextDouble(-1, 1);

@@ -5,7 +5,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database of a state machine that persists its own state. The database is separate from the disk with the member's log, so it may be ahead of that log or behind it.
+ * The database of a state machine that persists its own state. The database is separate from the
+ * disk with the member's log, so it may be ahead of that log or behind it.
  */
 public final class SimulatedDatabase {
   private static final int KEPT = 4;

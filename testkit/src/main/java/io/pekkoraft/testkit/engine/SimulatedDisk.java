@@ -157,7 +157,10 @@ public final class SimulatedDisk {
     return true;
   }
 
-  /** Deletes the batches that the snapshot covers and that end before {@code firstIndex}. The part of the log that {@code kept} reserves for absent members stays. */
+  /**
+   * Deletes the batches that the snapshot covers and that end before {@code firstIndex}. The part
+   * of the log that {@code kept} reserves for absent members stays.
+   */
   void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
     while (dropped < replaced && endsBy(batches.get(dropped), firstIndex - 1)) {

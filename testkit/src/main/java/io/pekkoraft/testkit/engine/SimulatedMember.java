@@ -116,7 +116,9 @@ public final class SimulatedMember {
   }
 
   /**
-   * Returns the disk of the incarnation that the given configuration lists for this member. That disk may have been lost since. It is still returned, because the votes and acknowledgements stored on it remain valid.
+   * Returns the disk of the incarnation that the given configuration lists for this member. That
+   * disk may have been lost since. It is still returned, because the votes and acknowledgements
+   * stored on it remain valid.
    */
   public SimulatedDisk promised(Configuration members) {
     Member known = members.member(id());
@@ -416,7 +418,10 @@ public final class SimulatedMember {
     return present == null ? 1 : present.rounds().lengthened(1);
   }
 
-  /** Returns the leaders whose mismatched election timeouts this process has reported in an alarm, with those timeouts. */
+  /**
+   * Returns the leaders whose mismatched election timeouts this process has reported in an alarm,
+   * with those timeouts.
+   */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;
     return present == null ? Map.of() : present.stickiness().reportedTimeouts();

@@ -130,7 +130,10 @@ final class SimulatedStateMachine {
     startTask();
   }
 
-  /** Runs a task and handles exceptions from the application's state machine. Any task can get one, because the checks call the state machine to compare states. */
+  /**
+   * Runs a task and handles exceptions from the application's state machine. Any task can get one,
+   * because the checks call the state machine to compare states.
+   */
   private void guarded(Runnable work) {
     try {
       work.run();

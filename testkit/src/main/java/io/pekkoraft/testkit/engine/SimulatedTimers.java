@@ -57,7 +57,9 @@ public final class SimulatedTimers {
   }
 
   /**
-   * Fires the election timer now, even if the member has just heard from a leader. To make the leader's last message seem old, the member's clock is put ahead. It is put back as soon as the role changes, so the election itself uses the correct time.
+   * Fires the election timer now, even if the member has just heard from a leader. To make the
+   * leader's last message seem old, the member's clock is put ahead. It is put back as soon as the
+   * role changes, so the election itself uses the correct time.
    */
   public void fireElectionTimer() {
     if (!timers.containsKey(Timeout.ELECTION)) {

@@ -30,7 +30,8 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private static final Pieces NOTHING = Pieces.of(NO_BYTES);
 
   /**
-   * A task of the transport itself. The Raft member does not see it, and the simulator does not count it as an event.
+   * A task of the transport itself. The Raft member does not see it, and the simulator does not
+   * count it as an event.
    */
   record ConnectionTask(Runnable task) implements Runnable {
     @Override
@@ -92,7 +93,10 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     return transport.answers(peer.value());
   }
 
-  /** Handles a crash of the process. In half of all crashes, its connections are closed. The other half simulate a failure of the whole machine, which closes nothing. */
+  /**
+   * Handles a crash of the process. In half of all crashes, its connections are closed. The other
+   * half simulate a failure of the whole machine, which closes nothing.
+   */
   void end() {
     if ((process.bootId() & 2) == 0) {
       wires.closeAll();
@@ -188,7 +192,10 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     process.later(0, new ConnectionClosed(NodeId.of(name)));
   }
 
-  /** Notifies the member only if its group may sleep when idle. In other runs the extra event is not needed, and would change the runs that known seeds produce. */
+  /**
+   * Notifies the member only if its group may sleep when idle. In other runs the extra event is not
+   * needed, and would change the runs that known seeds produce.
+   */
   @Override
   public void contactChanged(String name) {
     if (simulation.options().sleepAfterNanos() > 0) {

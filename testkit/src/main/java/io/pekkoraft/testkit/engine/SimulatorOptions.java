@@ -38,7 +38,10 @@ public final class SimulatorOptions {
     return ownTransport;
   }
 
-  /** Makes the group stop its heartbeats (sleep) after this much idle time. This option requires {@link #useTransport}. */
+  /**
+   * Makes the group stop its heartbeats (sleep) after this much idle time. This option requires
+   * {@link #useTransport}.
+   */
   public void sleepAfter(long nanos) {
     sleepAfterNanos = nanos;
   }
@@ -48,7 +51,9 @@ public final class SimulatorOptions {
     return sleepAfterNanos;
   }
 
-  /** Turns off the checks of leases, for a run that deliberately breaks the assumptions of leases. */
+  /**
+   * Turns off the checks of leases, for a run that deliberately breaks the assumptions of leases.
+   */
   public void expectNoLeases() {
     driftsBeyondBound = true;
   }

@@ -26,7 +26,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the protocol simulator for a picture, in which each member has a lane. The simulator hands a member one event at a time, so each event is one step of the picture.
+ * Records a run of the protocol simulator for a picture, in which each member has a lane. The
+ * simulator hands a member one event at a time, so each event is one step of the picture.
  */
 public final class SimulatorRecorder extends RunRecorder implements SimulationListener {
   private final Simulator simulation;
@@ -37,7 +38,10 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
   private final Map<Long, Message> flights = new HashMap<>();
   private final IdentityHashMap<Envelope, Message> held = new IdentityHashMap<>();
 
-  /** The messages sent during the present event. A message that appears twice was duplicated by the network. */
+  /**
+   * The messages sent during the present event. A message that appears twice was duplicated by the
+   * network.
+   */
   private final IdentityHashMap<Envelope, Message> newest = new IdentityHashMap<>();
 
   private final Map<Operation, Recording.Operation> operations = new HashMap<>();
@@ -309,7 +313,9 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     }
   }
 
-  /** Notes the commit in the current step, which belongs to the first member to commit the entry. */
+  /**
+   * Notes the commit in the current step, which belongs to the first member to commit the entry.
+   */
   @Override
   public void committed(LogEntry entry) {
     String command = simulation.workload().describe(entry.payload());

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a process on a simulated network. A message on a connection is subject to the
- * network's faults like any other. Control signals, such as opening and closing a connection, have a fixed delay, so that they consume no random numbers.
+ * network's faults like any other. Control signals, such as opening and closing a connection, have
+ * a fixed delay, so that they consume no random numbers.
  */
 @InternalApi
 public final class Wires implements Connections {

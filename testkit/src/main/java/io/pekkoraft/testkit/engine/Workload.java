@@ -87,7 +87,10 @@ public final class Workload {
     return onDisk;
   }
 
-  /** Returns whether this member's database may lose commits. Only one member's database may, so that the other members can always supply the lost state. */
+  /**
+   * Returns whether this member's database may lose commits. Only one member's database may, so
+   * that the other members can always supply the lost state.
+   */
   public boolean mayLoseState(SimulatedMember node) {
     return onDisk && node.index() == 1;
   }

@@ -5,7 +5,9 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 
-/** Checks that a follower that lacks committed entries keeps storing new data (liveness rule L6). */
+/**
+ * Checks that a follower that lacks committed entries keeps storing new data (liveness rule L6).
+ */
 final class CatchingUp {
   private static final int ELECTION_TIMEOUTS = 10;
   private static final long GAP_NANOS = 200_000_000;

@@ -19,7 +19,8 @@ final class ClockFaults {
   }
 
   /**
-   * Stops a clock, as on a suspended VM. This fault applies only to runs whose clocks already drift more than the configured bound.
+   * Stops a clock, as on a suspended VM. This fault applies only to runs whose clocks already drift
+   * more than the configured bound.
    */
   static @Nullable String stopClock(World world, SplittableRandom random) {
     int member = world.victim(random);

@@ -10,7 +10,8 @@ interface Fault {
    * Applies the fault now. A temporary fault schedules its own end with {@link World#later}.
    *
    * @param random a generator for this step alone, so that other steps do not affect its numbers
-   * @return a description of the effect, or null if the fault does not apply now, for example because there is no leader to isolate
+   * @return a description of the effect, or null if the fault does not apply now, for example
+   *     because there is no leader to isolate
    */
   @org.jspecify.annotations.Nullable
   String strike(World world, SplittableRandom random);

@@ -7,7 +7,8 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 
 /**
- * The kinds of wrong message headers. Each kind names either a sender that is not in this group, or a receiver that is not the receiving process.
+ * The kinds of wrong message headers. Each kind names either a sender that is not in this group, or
+ * a receiver that is not the receiving process.
  */
 public enum ForeignHeader {
   OTHER_CLUSTER {
@@ -76,7 +77,8 @@ public enum ForeignHeader {
   }
 
   /**
-   * Returns a copy of the message with this kind of header and a much higher term. A member that wrongly accepts the copy changes its term, which the checks detect.
+   * Returns a copy of the message with this kind of header and a much higher term. A member that
+   * wrongly accepts the copy changes its term, which the checks detect.
    */
   public Envelope later(Envelope sent, long stranger) {
     PeerMessage message = sent.message();

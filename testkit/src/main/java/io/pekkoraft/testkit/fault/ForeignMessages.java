@@ -16,7 +16,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects messages that no running member of this group has sent. Each is a copy of a recent message with a wrong header, a wrong term or corrupt bytes. Copies with a wrong header also get a much higher term, so that the checks notice if a member accepts one.
+ * Injects messages that no running member of this group has sent. Each is a copy of a recent
+ * message with a wrong header, a wrong term or corrupt bytes. Copies with a wrong header also get a
+ * much higher term, so that the checks notice if a member accepts one.
  */
 final class ForeignMessages {
   private static final int MESSAGES = 8;
@@ -62,7 +64,11 @@ final class ForeignMessages {
         sent -> isMembershipNotice(sent) ? null : ForeignHeader.OTHER_INCARNATION.later(sent, 0));
   }
 
-  /** Returns whether the message tells its receiver about a membership change. Such messages are not forged, because members accept them from any sender: a lagging member may not know the sender yet. */
+  /**
+   * Returns whether the message tells its receiver about a membership change. Such messages are not
+   * forged, because members accept them from any sender: a lagging member may not know the sender
+   * yet.
+   */
   private static boolean isMembershipNotice(Envelope sent) {
     return sent.message() instanceof Introduction || sent.message() instanceof Removed;
   }
@@ -103,7 +109,9 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers messages with very high terms, in one of two ways. Either the terms exceed the limit, and would block the group forever if a member accepted them. Or the terms are valid, and the messages are vote requests from a candidate with an empty log.
+   * Delivers messages with very high terms, in one of two ways. Either the terms exceed the limit,
+   * and would block the group forever if a member accepted them. Or the terms are valid, and the
+   * messages are vote requests from a candidate with an empty log.
    */
   static @Nullable String termBomb(World world, SplittableRandom random) {
     boolean absurd = random.nextBoolean();

@@ -13,7 +13,8 @@ import java.util.SplittableRandom;
  * Injects random faults of processes, disks and the network for a period, and then ends them all.
  * Each run enables only a random subset of the kinds, so that those kinds occur often.
  *
- * <p>The faults work with any state machine. This class omits faults that depend on the meaning of commands or disable a member permanently. Only the library's own random tests inject those.
+ * <p>The faults work with any state machine. This class omits faults that depend on the meaning of
+ * commands or disable a member permanently. Only the library's own random tests inject those.
  */
 public final class RandomFaults {
   private static final Set<StepKind> KINDS = kinds();

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks that a group recovers after all faults have ended (liveness rules L1 to L6). A leader must be elected, a command must be committed, and all members must converge. Each step has a time limit, and the term may grow by at most 3. Members that have lost their data are ignored.
+ * Checks that a group recovers after all faults have ended (liveness rules L1 to L6). A leader must
+ * be elected, a command must be committed, and all members must converge. Each step has a time
+ * limit, and the term may grow by at most 3. Members that have lost their data are ignored.
  */
 public final class Recovery {
   private static final long PROBE_GAP_NANOS = 200_000_000;
@@ -64,7 +66,10 @@ public final class Recovery {
     }
   }
 
-  /** Returns the largest factor by which any member has lengthened its election rounds. Members do that after slow replies, and keep the longer rounds until there is a leader. */
+  /**
+   * Returns the largest factor by which any member has lengthened its election rounds. Members do
+   * that after slow replies, and keep the longer rounds until there is a leader.
+   */
   private long roundFactor() {
     return simulation.nodes().stream().mapToLong(SimulatedMember::roundFactor).max().orElse(1);
   }

@@ -91,7 +91,8 @@ public enum StepKind {
    * Performs the step now.
    *
    * @param seed the seed for all random choices of the step
-   * @return a description of the effect, or null if the step does not apply now, for example because there is no leader to isolate
+   * @return a description of the effect, or null if the step does not apply now, for example
+   *     because there is no leader to isolate
    */
   public @Nullable String strike(World world, long seed) {
     return fault.strike(world, new SplittableRandom(seed));

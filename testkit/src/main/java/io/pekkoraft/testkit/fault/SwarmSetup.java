@@ -53,7 +53,8 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses the number of witnesses. This method uses its own random generator, so that it does not affect the other choices made from the seed.
+   * Chooses the number of witnesses. This method uses its own random generator, so that it does not
+   * affect the other choices made from the seed.
    */
   public static int witnesses(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed ^ WITNESS_SALT);
@@ -80,7 +81,8 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses how members store their states. In one run of four, they either write snapshots in the background or keep their states in databases. In one run of five, the snapshots are large.
+   * Chooses how members store their states. In one run of four, they either write snapshots in the
+   * background or keep their states in databases. In one run of five, the snapshots are large.
    */
   public static void chooseStates(long seed, Simulator simulation) {
     SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);
@@ -95,7 +97,10 @@ public record SwarmSetup(
     }
   }
 
-  /** Returns settings that allow large commands, so that the writes queued for a slow disk need more than one batch. */
+  /**
+   * Returns settings that allow large commands, so that the writes queued for a slow disk need more
+   * than one batch.
+   */
   private static NodeSettings bigCommands(SplittableRandom random) {
     return new NodeSettings(
         Duration.ofMillis(100),

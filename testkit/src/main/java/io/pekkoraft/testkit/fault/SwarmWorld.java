@@ -358,7 +358,10 @@ public final class SwarmWorld implements World {
     return isRunning(member) && !node(member).isPaused() ? node(member).status().stopped() : null;
   }
 
-  /** Starts to look periodically for stopped state machines, and skips the commands that stopped them. This continues after the faults have ended, because the log may hold more such commands. */
+  /**
+   * Starts to look periodically for stopped state machines, and skips the commands that stopped
+   * them. This continues after the faults have ended, because the log may hold more such commands.
+   */
   @Override
   public void skipPoison() {
     if (!skips) {

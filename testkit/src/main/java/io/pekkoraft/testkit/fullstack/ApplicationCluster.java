@@ -48,7 +48,10 @@ public final class ApplicationCluster implements AutoCloseable {
   private final Consumer<ActorSystem<?>> started;
   private final List<Machine> machines = new ArrayList<>();
 
-  /** The configuration of each process. Restarts reuse the same object, because the world caches resolved configurations by identity. */
+  /**
+   * The configuration of each process. Restarts reuse the same object, because the world caches
+   * resolved configurations by identity.
+   */
   private final Map<String, Config> configs = new HashMap<>();
 
   private final Map<String, Config> own = new HashMap<>();
@@ -79,7 +82,9 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Sets configuration for one process, which takes effect at its next start. The new values override the common configuration, and replace any that were set for this process before. Use this method to test a rolling change of a setting.
+   * Sets configuration for one process, which takes effect at its next start. The new values
+   * override the common configuration, and replace any that were set for this process before. Use
+   * this method to test a rolling change of a setting.
    *
    * @param hocon the configuration, in the syntax of a configuration file
    */
@@ -251,7 +256,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all cuts, and all delays set with {@link #delay}. Held messages stay held until they are released or {@link #calm} is called.
+   * Ends all cuts, and all delays set with {@link #delay}. Held messages stay held until they are
+   * released or {@link #calm} is called.
    */
   public void heal() {
     world.network().healAll();
@@ -335,7 +341,9 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Lets virtual time pass until a stage is complete. Pass the stage exactly as Pekko returned it, for example from an ask or a lease. Do not pass a derived stage, such as the result of {@code thenApply}, because another thread may complete it at any time.
+   * Lets virtual time pass until a stage is complete. Pass the stage exactly as Pekko returned it,
+   * for example from an ask or a lease. Do not pass a derived stage, such as the result of {@code
+   * thenApply}, because another thread may complete it at any time.
    *
    * @param what a description of the stage, for the failure report
    * @return the value of the stage

@@ -151,7 +151,8 @@ public final class ApplicationTestKit {
 
   /**
    * Returns a copy with additional configuration for one process, which overrides the common
-   * configuration. Repeated calls for one process are merged, and later values take precedence. To change the values during a test, use {@link ApplicationCluster#configure}.
+   * configuration. Repeated calls for one process are merged, and later values take precedence. To
+   * change the values during a test, use {@link ApplicationCluster#configure}.
    *
    * @param name the name of the process
    * @param hocon the configuration, in the syntax of a configuration file
@@ -171,7 +172,9 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Returns a copy that tolerates lossy serialization of a replicated state. By default, a test fails if the state differs after it was serialized and deserialized. With this option, the members only report the difference in their status, as in production.
+   * Returns a copy that tolerates lossy serialization of a replicated state. By default, a test
+   * fails if the state differs after it was serialized and deserialized. With this option, the
+   * members only report the difference in their status, as in production.
    */
   public ApplicationTestKit toleratingLossyStates() {
     ApplicationTestKit copy = copy();

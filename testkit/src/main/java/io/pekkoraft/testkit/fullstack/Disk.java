@@ -154,7 +154,8 @@ public final class Disk {
   }
 
   /**
-   * Returns whether a write or flush has failed. It also returns true if a process has queried the free space while that was limited, because the process may then have skipped a write.
+   * Returns whether a write or flush has failed. It also returns true if a process has queried the
+   * free space while that was limited, because the process may then have skipped a write.
    */
   public boolean hasFailed() {
     return failedFlushes > 0 || hasLackedSpace();
@@ -347,7 +348,9 @@ public final class Disk {
   }
 
   /**
-   * Returns the names of the non-empty subdirectories. A directory counts as non-empty until the deletion of its last file is durable. Code that deletes a tree can therefore still find the directory and flush it.
+   * Returns the names of the non-empty subdirectories. A directory counts as non-empty until the
+   * deletion of its last file is durable. Code that deletes a tree can therefore still find the
+   * directory and flush it.
    */
   @InternalApi
   public List<String> directories(String path) {

@@ -16,7 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Observes the instances of one singleton in all processes of an {@link ApplicationCluster}, and
- * fails the test if two instances act at the same time. Create one observer for each run, and wrap the singleton's behaviour with {@link #observed}:
+ * fails the test if two instances act at the same time. Create one observer for each run, and wrap
+ * the singleton's behaviour with {@link #observed}:
  *
  * <pre>{@code
  * Instances instances = Instances.of("invoice-numbers");
@@ -26,7 +27,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *         "invoice-numbers");
  * }</pre>
  *
- * <p>An instance <em>acts</em> when it starts, handles a message, or handles a signal other than {@code PostStop} and {@code PreRestart}. Two rules are checked. An instance must not act after an instance with a greater fencing token has acted. Two processes must not have the same token.
+ * <p>An instance <em>acts</em> when it starts, handles a message, or handles a signal other than
+ * {@code PostStop} and {@code PreRestart}. Two rules are checked. An instance must not act after an
+ * instance with a greater fencing token has acted. Two processes must not have the same token.
  */
 @StableApi
 public final class Instances {

@@ -255,9 +255,11 @@ public final class Machine {
   }
 
   /**
-   * Blocks the threads of some dispatchers, to simulate a hanging disk or state machine. Each call replaces the previous selection.
+   * Blocks the threads of some dispatchers, to simulate a hanging disk or state machine. Each call
+   * replaces the previous selection.
    *
-   * @param which selects dispatchers by name. Only dispatchers that may wait for the disk can be selected
+   * @param which selects dispatchers by name. Only dispatchers that may wait for the disk can be
+   *     selected
    */
   public void hang(Predicate<String> which) {
     hangAny(dispatcher -> isDiskThread(dispatcher) && which.test(dispatcher));

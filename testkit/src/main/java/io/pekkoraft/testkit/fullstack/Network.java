@@ -141,7 +141,10 @@ public final class Network {
     world.fault("network", "heal " + from + " -> " + to);
   }
 
-  /** Ends all cuts, and all delays set with {@link #delay(Predicate, Duration)}. Held messages stay held. */
+  /**
+   * Ends all cuts, and all delays set with {@link #delay(Predicate, Duration)}. Held messages stay
+   * held.
+   */
   public void healAll() {
     cuts.clear();
     delays.clear();
@@ -218,7 +221,8 @@ public final class Network {
   }
 
   /**
-   * Returns the number of lost messages. It includes random losses, messages on cut links, and messages to processes that were down.
+   * Returns the number of lost messages. It includes random losses, messages on cut links, and
+   * messages to processes that were down.
    */
   public long lost() {
     return lost;
@@ -264,7 +268,8 @@ public final class Network {
   }
 
   /**
-   * Sends a message with which the TCP transport looks up a peer's address. A cut drops such a message, but other faults, holds and listeners do not apply to it.
+   * Sends a message with which the TCP transport looks up a peer's address. A cut drops such a
+   * message, but other faults, holds and listeners do not apply to it.
    */
   private void sendLookup(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {

@@ -25,7 +25,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of simulated machines with a network. Time is virtual, and passes only while the test waits. Everything runs on the test's thread, and the same seed gives the same run. Use a world from one thread only.
+ * A set of simulated machines with a network. Time is virtual, and passes only while the test
+ * waits. Everything runs on the test's thread, and the same seed gives the same run. Use a world
+ * from one thread only.
  *
  * <pre>{@code
  * VirtualWorld world = VirtualWorld.of(7);
@@ -268,7 +270,9 @@ public final class VirtualWorld {
   }
 
   /**
-   * Fails the test from inside the simulation. Virtual time stops, and the test's current call to {@link #elapse} or {@link #await} throws an {@code AssertionError}. Use this method inside actors, where supervision would swallow an exception.
+   * Fails the test from inside the simulation. Virtual time stops, and the test's current call to
+   * {@link #elapse} or {@link #await} throws an {@code AssertionError}. Use this method inside
+   * actors, where supervision would swallow an exception.
    */
   public void problem(String what) {
     problems.add(failure(what));
@@ -296,7 +300,8 @@ public final class VirtualWorld {
   }
 
   /**
-   * Reports a violated invariant. This method works like {@link #problem}, but the test gets an {@link InvariantViolation}.
+   * Reports a violated invariant. This method works like {@link #problem}, but the test gets an
+   * {@link InvariantViolation}.
    *
    * @param invariant the short name of the invariant
    */

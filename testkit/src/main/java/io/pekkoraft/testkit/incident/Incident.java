@@ -179,7 +179,9 @@ public final class Incident {
   }
 
   /**
-   * Removes and returns the earliest event that is ready. The arrival of a message is ready only after its sending has been placed. If no event is ready, the records are inconsistent, and the earliest event is taken anyway.
+   * Removes and returns the earliest event that is ready. The arrival of a message is ready only
+   * after its sending has been placed. If no event is ready, the records are inconsistent, and the
+   * earliest event is taken anyway.
    */
   private @Nullable Event next(List<Deque<Event>> left) {
     Comparator<Event> earliest = Comparator.comparingLong(clock::nanos);

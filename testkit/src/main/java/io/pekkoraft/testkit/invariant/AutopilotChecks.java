@@ -21,7 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the membership changes and leadership transfers that a leader's autopilot starts on its own (invariant I36). This class keeps its own record of the members that answer each leader.
+ * Checks the membership changes and leadership transfers that a leader's autopilot starts on its
+ * own (invariant I36). This class keeps its own record of the members that answer each leader.
  */
 public final class AutopilotChecks {
   /** The factor by which drift and late heartbeats may distort a leader's time measurements. */
@@ -45,7 +46,10 @@ public final class AutopilotChecks {
   private final Map<SimulatedMember, Change> decided = new HashMap<>();
   private final Map<Boot, Long> startedNanos = new HashMap<>();
 
-  /** For each link, when the sender's process started. Only processes that the receiver has heard from count. */
+  /**
+   * For each link, when the sender's process started. Only processes that the receiver has heard
+   * from count.
+   */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
   private final Map<Member, LeaderTime> admitted = new HashMap<>();

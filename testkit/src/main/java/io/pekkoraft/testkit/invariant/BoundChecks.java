@@ -15,7 +15,9 @@ import io.pekkoraft.testkit.safety.AcknowledgementSafety;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Checks the limits on uncommitted entries, message sizes and appends in flight (invariant I31). */
+/**
+ * Checks the limits on uncommitted entries, message sizes and appends in flight (invariant I31).
+ */
 final class BoundChecks {
 
   /** The last indexes of the unacknowledged appends from a leader to one follower. */
@@ -46,7 +48,8 @@ final class BoundChecks {
     }
 
     /**
-     * Returns the number of unacknowledged appends. Even an append that was just sent may not count: a probe to a restarted follower can repeat entries that were acknowledged earlier.
+     * Returns the number of unacknowledged appends. Even an append that was just sent may not
+     * count: a probe to a restarted follower can repeat entries that were acknowledged earlier.
      */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
@@ -99,7 +102,10 @@ final class BoundChecks {
         () -> bytes + " B");
   }
 
-  /** Counts only the entries of the current term, because the limit for older entries was enforced by earlier leaders. */
+  /**
+   * Counts only the entries of the current term, because the limit for older entries was enforced
+   * by earlier leaders.
+   */
   private static long uncommittedBytes(NodeState state) {
     RaftLog log = state.log();
     long bytes = 0;

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Compares the outcomes that clients received with the committed entries, for every request that goes through the log (invariants I17 to I19 and I21).
+ * Compares the outcomes that clients received with the committed entries, for every request that
+ * goes through the log (invariants I17 to I19 and I21).
  */
 public final class ClientChecks {
   private final Invariants invariants;

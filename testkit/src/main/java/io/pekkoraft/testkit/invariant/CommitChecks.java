@@ -26,7 +26,8 @@ import java.util.Set;
 
 /**
  * Records each entry when the first member commits it, and passes the committed log to {@link
- * CommitSafety}. This class itself checks the commit rules that depend on a member's role and state (invariant I7).
+ * CommitSafety}. This class itself checks the commit rules that depend on a member's role and state
+ * (invariant I7).
  */
 public final class CommitChecks {
 
@@ -67,7 +68,8 @@ public final class CommitChecks {
   }
 
   /**
-   * Tracks which peers the sender suspects of running twice. A message addressed to the suspected peer is ignored, because it only relays another member's suspicion.
+   * Tracks which peers the sender suspects of running twice. A message addressed to the suspected
+   * peer is ignored, because it only relays another member's suspicion.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
@@ -148,7 +150,8 @@ public final class CommitChecks {
   /**
    * Checks a change of a member's commit index.
    *
-   * @param members the configuration in which the commit was decided. It may differ from the current one, because a leader can append a new configuration right after a commit
+   * @param members the configuration in which the commit was decided. It may differ from the
+   *     current one, because a leader can append a new configuration right after a commit
    */
   public void changed(SimulatedMember node, long before, NodeState state, Configuration members) {
     long commit = state.commitIndex();

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that every dismissal is justified (invariant I34). A dismissed member stops taking part until it is readmitted. That is justified only if it may have lost votes or acknowledged entries. If two processes share an id, the process known to the other members must not be dismissed.
+ * Checks that every dismissal is justified (invariant I34). A dismissed member stops taking part
+ * until it is readmitted. That is justified only if it may have lost votes or acknowledged entries.
+ * If two processes share an id, the process known to the other members must not be dismissed.
  */
 final class DismissalChecks {
 
@@ -23,7 +25,9 @@ final class DismissalChecks {
     }
   }
 
-  /** One start of a process, with its recovered log position and its highest acknowledged position. */
+  /**
+   * One start of a process, with its recovered log position and its highest acknowledged position.
+   */
   private static final class Start {
     final LogPosition recovered;
     final long before;
@@ -62,7 +66,10 @@ final class DismissalChecks {
         .put(bootId, new Start(node, simulation.nowNanos(), disk, knownStart(node, node), bootId));
   }
 
-  /** Returns the number of the latest start of member {@code of}, according to the disk of member {@code by}. */
+  /**
+   * Returns the number of the latest start of member {@code of}, according to the disk of member
+   * {@code by}.
+   */
   private static long knownStart(SimulatedMember by, SimulatedMember of) {
     return by.disk().hardState().startOf(of.id(), of.incarnation());
   }

@@ -9,7 +9,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks the side effects that state machines request (invariant I38). An effect may begin only after its entry was applied, and the log may mark it as done only after it has succeeded.
+ * Checks the side effects that state machines request (invariant I38). An effect may begin only
+ * after its entry was applied, and the log may mark it as done only after it has succeeded.
  */
 public final class EffectChecks {
   private final Invariants invariants;

@@ -24,7 +24,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks terms, votes and leaders (invariants I1, I23, I26 and I29). This class also checks leader stickiness: a member that has recently heard from a leader must not vote for another candidate.
+ * Checks terms, votes and leaders (invariants I1, I23, I26 and I29). This class also checks leader
+ * stickiness: a member that has recently heard from a leader must not vote for another candidate.
  */
 public final class ElectionChecks {
 
@@ -190,7 +191,8 @@ public final class ElectionChecks {
   /**
    * A leader's heartbeat timer has fired.
    *
-   * @return the time since a majority last answered. A gap between two heartbeats counts as at most two intervals, which excludes the leader's own pauses
+   * @return the time since a majority last answered. A gap between two heartbeats counts as at most
+   *     two intervals, which excludes the leader's own pauses
    */
   long quietNanosAtBeat(SimulatedMember leader) {
     Watched w = watched[leader.index()];
@@ -233,7 +235,10 @@ public final class ElectionChecks {
   }
 
   /**
-   * Returns whether a slow election allows the leader to keep waiting for replies from a majority. The leader may wait twice as long as its election took, up to eight election timeouts. Normally that time is measured from the last replies. Once a majority has replied quickly in this term, it is measured from the election.
+   * Returns whether a slow election allows the leader to keep waiting for replies from a majority.
+   * The leader may wait twice as long as its election took, up to eight election timeouts. Normally
+   * that time is measured from the last replies. Once a majority has replied quickly in this term,
+   * it is measured from the election.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -279,7 +284,10 @@ public final class ElectionChecks {
     }
   }
 
-  /** If this message must leave the member unchanged, returns the name of the invariant that says so. Otherwise returns null. */
+  /**
+   * If this message must leave the member unchanged, returns the name of the invariant that says
+   * so. Otherwise returns null.
+   */
   private static @Nullable String noChangeRule(
       Watched w, Envelope envelope, boolean believable, boolean dropped) {
     PeerMessage message = envelope.message();

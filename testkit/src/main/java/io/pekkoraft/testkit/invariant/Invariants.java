@@ -35,7 +35,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the events of the protocol simulator to all checks. The checks run after every event, and many also run at the moment when a reply is sent, a role begins or a batch reaches the disk. They rely on the simulator's knowledge of the whole run, not on what members believe. Checks that are shared with the full-stack simulator and the incident tool are in the package {@code safety}.
+ * Passes the events of the protocol simulator to all checks. The checks run after every event, and
+ * many also run at the moment when a reply is sent, a role begins or a batch reaches the disk. They
+ * rely on the simulator's knowledge of the whole run, not on what members believe. Checks that are
+ * shared with the full-stack simulator and the incident tool are in the package {@code safety}.
  */
 public final class Invariants implements Checks {
 
@@ -203,7 +206,10 @@ public final class Invariants implements Checks {
     }
   }
 
-  /** Throws a violation, which ends the run. The checks of the package {@code safety} call this method. */
+  /**
+   * Throws a violation, which ends the run. The checks of the package {@code safety} call this
+   * method.
+   */
   @SuppressWarnings("DoNotCallSuggester") // always throws by design
   void violated(SimulatedMember node, String invariant, String what) {
     throw violation(node, invariant, node + "  --  " + what);

@@ -133,7 +133,8 @@ public final class LeadershipChecks {
   // --- transfers, during which a member may vote although it has just heard from a leader
 
   /**
-   * Returns whether the current vote request is part of a leadership transfer that the leader has announced to this member.
+   * Returns whether the current vote request is part of a leadership transfer that the leader has
+   * announced to this member.
    */
   boolean isLiftedFor(SimulatedMember node) {
     VoteRequest asked = of(node).asked;
@@ -234,7 +235,7 @@ public final class LeadershipChecks {
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
               || !published.holds(node.localNanos())
-                  || simulation.options().membersDiffer(),
+              || simulation.options().membersDiffer(),
           "I23 a leadership does not count its election",
           node,
           () -> "term " + published.term());

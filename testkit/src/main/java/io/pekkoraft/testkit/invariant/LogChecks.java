@@ -27,8 +27,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks logs and their snapshots (invariants I2, I8, I15, I24, I27). Two logs with the same chain hash at an
- * index are equal up to that index, so each check only needs to read the changed entries.
+ * Checks logs and their snapshots (invariants I2, I8, I15, I24, I27). Two logs with the same chain
+ * hash at an index are equal up to that index, so each check only needs to read the changed
+ * entries.
  */
 final class LogChecks {
 
@@ -40,7 +41,10 @@ final class LogChecks {
     long[] hashes = new long[64];
     long[] terms = new long[64];
 
-    /** The configuration in force at each index. {@code membersSince} holds the index at which that configuration was appended. */
+    /**
+     * The configuration in force at each index. {@code membersSince} holds the index at which that
+     * configuration was appended.
+     */
     @Nullable Configuration[] members = new Configuration[64];
 
     long[] membersSince = new long[64];
@@ -222,7 +226,10 @@ final class LogChecks {
     bounds.logChanged(node, state);
   }
 
-  /** Records the log's base, which is its last compacted entry. That entry is committed, so its configuration is taken from the committed log. */
+  /**
+   * Records the log's base, which is its last compacted entry. That entry is committed, so its
+   * configuration is taken from the committed log.
+   */
   private void setBase(Watched w, RaftLog log) {
     long base = log.base().index();
     w.set(base, log.base().term(), log.hashAt(base));

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessChecks implements NodeObserver {
   /**
-   * A snapshot with at least this many parts counts as large. The number is several times the number of parts that can be in flight.
+   * A snapshot with at least this many parts counts as large. The number is several times the
+   * number of parts that can be in flight.
    */
   public static final int MANY_PARTS = 24;
 
@@ -215,7 +216,8 @@ public final class ProcessChecks implements NodeObserver {
   }
 
   /**
-   * Returns whether the current alarm is about a leader with a different election timeout. A member records such a mismatch just before it raises the alarm.
+   * Returns whether the current alarm is about a leader with a different election timeout. A member
+   * records such a mismatch just before it raises the alarm.
    */
   private boolean isNewTimeoutMismatch() {
     Map<NodeId, Long> now = node.reportedTimeouts();

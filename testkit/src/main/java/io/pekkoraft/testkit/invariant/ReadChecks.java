@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks reads that need no log entry (invariant I22). Each read must be as fresh as its consistency level promises. Freshness is measured against the highest commit index of all members, in the simulator's time.
+ * Checks reads that need no log entry (invariant I22). Each read must be as fresh as its
+ * consistency level promises. Freshness is measured against the highest commit index of all
+ * members, in the simulator's time.
  */
 public final class ReadChecks {
   private final Simulator simulation;

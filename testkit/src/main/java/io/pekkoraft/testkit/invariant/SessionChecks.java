@@ -15,7 +15,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a session's command takes effect once, and that retries get the same result (invariant I20). */
+/**
+ * Checks that a session's command takes effect once, and that retries get the same result
+ * (invariant I20).
+ */
 public final class SessionChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;

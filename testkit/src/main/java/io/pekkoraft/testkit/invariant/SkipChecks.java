@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks the commands that each member has skipped (invariant I33). An operator skips a failing command by appending a skip entry, which names that command. After the skip entry, no member's state includes the command. Between the command and the skip entry, states can differ, because only some members know of the skip yet. States are therefore compared only between members that have skipped the same commands.
+ * Tracks the commands that each member has skipped (invariant I33). An operator skips a failing
+ * command by appending a skip entry, which names that command. After the skip entry, no member's
+ * state includes the command. Between the command and the skip entry, states can differ, because
+ * only some members know of the skip yet. States are therefore compared only between members that
+ * have skipped the same commands.
  */
 final class SkipChecks {
   private final Invariants invariants;
@@ -64,7 +68,10 @@ final class SkipChecks {
         () -> "it holds " + named + " after " + entry);
   }
 
-  /** Records a restored snapshot. Its state excludes every command whose skip entry is at or before the snapshot's index. */
+  /**
+   * Records a restored snapshot. Its state excludes every command whose skip entry is at or before
+   * the snapshot's index.
+   */
   void restored(SimulatedMember node, long index) {
     Set<Long> without = new TreeSet<>();
     namedAt()
@@ -89,7 +96,8 @@ final class SkipChecks {
   }
 
   /**
-   * Returns whether the member may roll its state back. It may do so only to undo a skipped command.
+   * Returns whether the member may roll its state back. It may do so only to undo a skipped
+   * command.
    */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()

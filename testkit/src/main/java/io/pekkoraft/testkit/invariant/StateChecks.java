@@ -21,7 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that state machines receive the right entries, that their states are equal at each index, and that snapshots hold those states (invariants I5, I16 and I27). The first member to apply an entry sets the expected result for all others.
+ * Checks that state machines receive the right entries, that their states are equal at each index,
+ * and that snapshots hold those states (invariants I5, I16 and I27). The first member to apply an
+ * entry sets the expected result for all others.
  */
 public final class StateChecks {
   /** The number of recent states that are kept as text. Reports show older ones as a hash. */
@@ -72,10 +74,16 @@ public final class StateChecks {
   private final CommitChecks commits;
   private final SkipChecks skips;
 
-  /** The expected values by index. An element is null if that index has values only in {@link #early}. */
+  /**
+   * The expected values by index. An element is null if that index has values only in {@link
+   * #early}.
+   */
   private final List<@Nullable First> firsts = new ArrayList<>();
 
-  /** The expected values for members that have skipped a command, but have not yet applied the entry that orders the skip. The keys are the index and the set of such commands. */
+  /**
+   * The expected values for members that have skipped a command, but have not yet applied the entry
+   * that orders the skip. The keys are the index and the set of such commands.
+   */
   private final Map<Long, Map<Set<Long>, First>> early = new HashMap<>();
 
   /** The last index that each member has passed to its state machine. */

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks one member's promises to its leaders. In each reply to a leader, the member promises not to vote for another candidate for some time. The deadlines are on the member's clock, and the promises survive restarts.
+ * Tracks one member's promises to its leaders. In each reply to a leader, the member promises not
+ * to vote for another candidate for some time. The deadlines are on the member's clock, and the
+ * promises survive restarts.
  */
 final class StickinessPromises {
   private final Map<NodeId, Long> untilNanos = new HashMap<>();
@@ -20,7 +22,10 @@ final class StickinessPromises {
         : message instanceof AppendReply reply ? reply.holdOffNanos() : 0;
   }
 
-  /** Records the promise in a reply. The promised time begins when the leader's last message arrived. */
+  /**
+   * Records the promise in a reply. The promised time begins when the leader's last message
+   * arrived.
+   */
   void given(NodeId leader, long heardNanos, PeerMessage message) {
     long promised = of(message);
     if (promised > 0) {

@@ -14,8 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the timers of state machines (invariant I37). Each timer must fire once, at the same entry on all
- * members. It must not fire early, and it must fire as soon as the log time (the timestamp in the entries) passes its deadline. This class tracks the running timers independently of the members.
+ * Checks the timers of state machines (invariant I37). Each timer must fire once, at the same entry
+ * on all members. It must not fire early, and it must fire as soon as the log time (the timestamp
+ * in the entries) passes its deadline. This class tracks the running timers independently of the
+ * members.
  */
 public final class TimerChecks {
   private static final long UNKNOWN = -1;
@@ -174,7 +176,9 @@ public final class TimerChecks {
   }
 
   /**
-   * Returns the earliest virtual time at which a timer can have started. If a command started the timer, that is when the command was sent. If another timer started it, that is the other timer's earliest deadline.
+   * Returns the earliest virtual time at which a timer can have started. If a command started the
+   * timer, that is when the command was sent. If another timer started it, that is the other
+   * timer's earliest deadline.
    */
   private long since(Event start, @Nullable Running last) {
     Long byCommand = asked.get(start.operation());

@@ -8,7 +8,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
 /**
- * Checks that a state machine version is activated only if every member supports it (invariant I39). A member that supported the version and was then downgraded counts too.
+ * Checks that a state machine version is activated only if every member supports it (invariant
+ * I39). A member that supported the version and was then downgraded counts too.
  */
 public final class VersionChecks {
   private final Simulator simulation;

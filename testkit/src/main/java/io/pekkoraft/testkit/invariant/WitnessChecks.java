@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that a witness receives only entries that some full member has on disk (invariant I35). Otherwise a crash could leave the witness with the longest log. It would then refuse to vote for any full member, and a witness cannot become the leader itself.
+ * Checks that a witness receives only entries that some full member has on disk (invariant I35).
+ * Otherwise a crash could leave the witness with the longest log. It would then refuse to vote for
+ * any full member, and a witness cannot become the leader itself.
  */
 final class WitnessChecks {
   private final Invariants invariants;

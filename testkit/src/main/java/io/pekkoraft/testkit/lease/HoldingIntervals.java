@@ -8,7 +8,8 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
  * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval
- * lasts from the end of the first successful {@code checkLease} call to the start of the last successful call. A delayed thread can only shorten an interval, so there are no false alarms.
+ * lasts from the end of the first successful {@code checkLease} call to the start of the last
+ * successful call. A delayed thread can only shorten an interval, so there are no false alarms.
  */
 final class HoldingIntervals {
   private final List<Interval> all = new ArrayList<>();

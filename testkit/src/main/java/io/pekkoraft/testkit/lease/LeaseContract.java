@@ -69,7 +69,8 @@ public abstract class LeaseContract {
   }
 
   /**
-   * Waits until both sides can acquire a lease. A side needs time to recover if the previous test has cut it off.
+   * Waits until both sides can acquire a lease. A side needs time to recover if the previous test
+   * has cut it off.
    */
   @BeforeEach
   protected final void bothAreServed() {

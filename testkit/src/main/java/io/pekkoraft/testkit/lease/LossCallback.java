@@ -44,7 +44,10 @@ final class LossCallback implements Consumer<Optional<Throwable>> {
   }
 
   /**
-   * Returns whether the acquisition has succeeded. If the callback runs on another thread, this method first waits for {@code acquire} to return its stage, because the acquiring thread may just be slow. The method inspects that stage itself, because a derived stage may complete later.
+   * Returns whether the acquisition has succeeded. If the callback runs on another thread, this
+   * method first waits for {@code acquire} to return its stage, because the acquiring thread may
+   * just be slow. The method inspects that stage itself, because a derived stage may complete
+   * later.
    */
   private boolean isAcquired() {
     boolean inside = Thread.currentThread() == acquirer && !acquisition.isDone();

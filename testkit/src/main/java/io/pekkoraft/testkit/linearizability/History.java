@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the requests of clients and their responses, from any threads of one process. Only the
- * order of events counts, not the time between them. The history therefore numbers the events with a counter: an operation gets one tick before its request leaves, and another after its response has arrived. {@link LinearizabilityChecker} has an example.
+ * order of events counts, not the time between them. The history therefore numbers the events with
+ * a counter: an operation gets one tick before its request leaves, and another after its response
+ * has arrived. {@link LinearizabilityChecker} has an example.
  *
  * @param <I> the type of the requests
  * @param <O> the type of the responses

@@ -22,7 +22,10 @@ import java.util.Map;
  * new LinearizabilityChecker<>(new KeyValueSpecification()).check(history).orFail();
  * }</pre>
  *
- * <p>The checker searches each partition separately, with the algorithm of Wing and Gong. As Lowe proposed, it caches each visited search configuration, which is a set of operations and the resulting state. It does not use recursion, so histories may be long. It becomes slow with many concurrent operations on one key, especially if their outcomes are unknown.
+ * <p>The checker searches each partition separately, with the algorithm of Wing and Gong. As Lowe
+ * proposed, it caches each visited search configuration, which is a set of operations and the
+ * resulting state. It does not use recursion, so histories may be long. It becomes slow with many
+ * concurrent operations on one key, especially if their outcomes are unknown.
  *
  * @param <S> the type of the state
  * @param <I> the type of the requests

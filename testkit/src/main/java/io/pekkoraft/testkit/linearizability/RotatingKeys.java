@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Chooses the keys for a workload so that its history stays cheap to check. Only a few keys are in
  * use at a time. A key is replaced with a fresh one after a number of operations, or when too many
- * of its operations are pending or have an unknown outcome. In the worst case, each pending or unknown operation doubles the work of the checker. The class is thread-safe.
+ * of its operations are pending or have an unknown outcome. In the worst case, each pending or
+ * unknown operation doubles the work of the checker. The class is thread-safe.
  */
 @StableApi
 public final class RotatingKeys {

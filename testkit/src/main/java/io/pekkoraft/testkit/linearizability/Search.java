@@ -199,7 +199,9 @@ final class Search<S, I, O> {
   }
 
   /**
-   * After a failed search, returns the tick of the furthest return that the search has reached. The history up to just before that tick is linearizable. However, no order explains the final results of all operations that were called before that tick.
+   * After a failed search, returns the tick of the furthest return that the search has reached. The
+   * history up to just before that tick is linearizable. However, no order explains the final
+   * results of all operations that were called before that tick.
    */
   long blockedAt() {
     return blockedAt;

@@ -3,7 +3,8 @@ package io.pekkoraft.testkit.linearizability;
 import io.pekkoraft.annotation.StableApi;
 
 /**
- * Describes the correct behaviour of a system as a sequential model, which performs one operation at a time and never fails. The methods are called by one thread and must have no side effects.
+ * Describes the correct behaviour of a system as a sequential model, which performs one operation
+ * at a time and never fails. The methods are called by one thread and must have no side effects.
  *
  * @param <S> the type of the state, which must be immutable and implement {@code equals} and {@code
  *     hashCode}

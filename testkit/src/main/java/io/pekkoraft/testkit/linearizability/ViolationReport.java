@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * not resolve the conflict.
  */
 final class ViolationReport<S, I, O> {
-  /** The number of configurations that all searches for one report may examine. If they need more, the reported set of operations may not be minimal. */
+  /**
+   * The number of configurations that all searches for one report may examine. If they need more,
+   * the reported set of operations may not be minimal.
+   */
   private static final long EFFORT = 4_000_000;
 
   private static final long EFFORT_OF_A_SEARCH = 200_000;

@@ -2,7 +2,10 @@ package io.pekkoraft.testkit.picture;
 
 import java.util.List;
 
-/** Records network cuts in a {@link Recording}. Each cut between two members is drawn as a band that spans the time of the cut. */
+/**
+ * Records network cuts in a {@link Recording}. Each cut between two members is drawn as a band that
+ * spans the time of the cut.
+ */
 final class Cuts {
   /** Tells whether the link from one lane to another is cut. */
   @FunctionalInterface

@@ -36,7 +36,10 @@ public final class MemberRow {
   private final @Nullable Object[] values;
   private @Nullable NodeId leader;
 
-  /** The log position that {@code lastInWords} describes. The text is cached, because a row is filled after every event. */
+  /**
+   * The log position that {@code lastInWords} describes. The text is cached, because a row is
+   * filled after every event.
+   */
   private @Nullable LogPosition last;
 
   private @Nullable String lastInWords;
@@ -83,7 +86,8 @@ public final class MemberRow {
   }
 
   /**
-   * @param lastIndex the last index on the disk. Both this and {@code hardState} are null if the disk's content is unknown
+   * @param lastIndex the last index on the disk. Both this and {@code hardState} are null if the
+   *     disk's content is unknown
    * @param trouble the disk's fault, or an empty string
    */
   public void disk(@Nullable Long lastIndex, @Nullable HardState hardState, String trouble) {

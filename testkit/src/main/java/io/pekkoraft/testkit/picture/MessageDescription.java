@@ -9,7 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how one kind of message is shown in a picture: its label and its fields. Each field is read either from the whole message or, for a flight record, from the recorded header.
+ * Describes how one kind of message is shown in a picture: its label and its fields. Each field is
+ * read either from the whole message or, for a flight record, from the recorded header.
  */
 final class MessageDescription<M extends PeerMessage> {
   /** Reads a field from a whole message; null hides the field. */

@@ -46,7 +46,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how each protocol message is drawn. The descriptions serve both simulated runs and flight records of real incidents.
+ * Describes how each protocol message is drawn. The descriptions serve both simulated runs and
+ * flight records of real incidents.
  */
 @InternalApi
 public final class MessageDescriptions {

@@ -19,7 +19,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the events of a simulated run into a {@link Recording}, in which each member has a lane. This base class of both simulators' recorders groups events into steps, describes decisions and answers, and keeps a {@link MemberRow} for each lane. A subclass translates the events of its simulator, and reads the state of its members.
+ * Turns the events of a simulated run into a {@link Recording}, in which each member has a lane.
+ * This base class of both simulators' recorders groups events into steps, describes decisions and
+ * answers, and keeps a {@link MemberRow} for each lane. A subclass translates the events of its
+ * simulator, and reads the state of its members.
  *
  * <p>By default, all activity on one lane at one instant is one step. A simulator can instead
  * delimit a step with {@link #beginEvent} and {@link #endStep}.
@@ -155,7 +158,8 @@ public abstract class RunRecorder implements Recorder {
   /**
    * Returns an observer that records a member's decisions.
    *
-   * @param prefix the text to put before each decision. It is empty if the lane shows this member's state, and otherwise names the member's group
+   * @param prefix the text to put before each decision. It is empty if the lane shows this member's
+   *     state, and otherwise names the member's group
    */
   protected final NodeObserver decisionsOf(int lane, String prefix) {
     boolean shown = prefix.isEmpty();

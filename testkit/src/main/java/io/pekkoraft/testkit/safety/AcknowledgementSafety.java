@@ -122,7 +122,10 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** Checks that a reply acknowledges no entry beyond the end of the append that it answers. Unknown appends are ignored. */
+  /**
+   * Checks that a reply acknowledges no entry beyond the end of the append that it answers. Unknown
+   * appends are ignored.
+   */
   public void accepted(M follower, AppendId append, long index) {
     Offer offer = offersOf(follower).byId.get(append);
     if (offer != null && index > offer.lastIndex()) {
@@ -133,7 +136,10 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** Checks that this leader really sent the append that a reply answers. Use this check only if every append is passed to {@link #offered}. */
+  /**
+   * Checks that this leader really sent the append that a reply answers. Use this check only if
+   * every append is passed to {@link #offered}.
+   */
   public void requireOffered(M follower, NodeId leader, AppendId append) {
     Offers own = offersOf(follower);
     Offer offer = own.byId.get(append);

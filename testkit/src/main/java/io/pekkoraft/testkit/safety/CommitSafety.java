@@ -5,7 +5,10 @@ import io.pekkoraft.log.NodeId;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks committed entries and the order in which they are applied (invariants I4, I6, I7, I8, I16, I18). */
+/**
+ * Checks committed entries and the order in which they are applied (invariants I4, I6, I7, I8, I16,
+ * I18).
+ */
 public final class CommitSafety<M> {
   private final Violations<M> violations;
 
@@ -22,7 +25,8 @@ public final class CommitSafety<M> {
   }
 
   /**
-   * Checks that a new leader's log contains the given entry, which was acknowledged to a client earlier.
+   * Checks that a new leader's log contains the given entry, which was acknowledged to a client
+   * earlier.
    *
    * @param chainHash the entry's chain hash, or null if the caller does not know it
    */
@@ -81,7 +85,8 @@ public final class CommitSafety<M> {
   /**
    * Checks that a state machine applies entries in order.
    *
-   * @param commandsOnly whether the caller reports only commands and omits other entries, so that gaps are allowed
+   * @param commandsOnly whether the caller reports only commands and omits other entries, so that
+   *     gaps are allowed
    */
   public void applies(M member, long previous, long index, boolean commandsOnly) {
     if (commandsOnly ? index <= previous : index != previous + 1) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that each process start has its own boot id, and that failed or damaged members do not take part (invariants I28 and I29). */
+/**
+ * Checks that each process start has its own boot id, and that failed or damaged members do not
+ * take part (invariants I28 and I29).
+ */
 public final class ProcessSafety<M> {
   private final Violations<M> violations;
   private final Map<M, Long> presentBootIds = new HashMap<>();

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the step that injects a fabricated message. Omitted terms and log positions default to those of the receiver. */
+/**
+ * Parses the step that injects a fabricated message. Omitted terms and log positions default to
+ * those of the receiver.
+ */
 final class InjectVerb {
   private static final String OUTSIDER = "outsider";
 

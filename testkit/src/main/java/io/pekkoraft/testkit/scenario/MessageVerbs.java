@@ -7,7 +7,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the steps that hold, delay, drop, repeat or inject messages, and the steps that hold disk writes. */
+/**
+ * Parses the steps that hold, delay, drop, repeat or inject messages, and the steps that hold disk
+ * writes.
+ */
 final class MessageVerbs {
   private final MemberArguments members;
   private final MessagePattern pattern;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Disables pre-vote or leader stickiness in a simulated group, so that scenarios can show why they
- * are needed. The production code is unchanged: this class only fakes the members' incoming messages and clocks.
+ * are needed. The production code is unchanged: this class only fakes the members' incoming
+ * messages and clocks.
  */
 final class NaiveGroup {
   private final Simulator simulation;

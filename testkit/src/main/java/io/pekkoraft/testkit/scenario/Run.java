@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a scenario: the simulated group, and the current values of the scenario's variables. */
+/**
+ * One run of a scenario: the simulated group, and the current values of the scenario's variables.
+ */
 final class Run {
   final Stage stage;
   final StageTrace trace;

@@ -25,7 +25,9 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Runs a scenario, and compares its trace with the one in the file. If the scenario has a {@code seeds} line, it is also run with that many seeds. In those runs all steps must pass, but the trace is not compared.
+   * Runs a scenario, and compares its trace with the one in the file. If the scenario has a {@code
+   * seeds} line, it is also run with that many seeds. In those runs all steps must pass, but the
+   * trace is not compared.
    *
    * @throws ScenarioSyntaxException if the file cannot be parsed
    * @throws AssertionError if a step fails or the trace differs

@@ -9,7 +9,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A state machine whose state is a running hash. Each command contributes its index and its first eight bytes, or its length if it is shorter. The result of a command is the new hash. An array of earlier hashes makes the snapshots larger.
+ * A state machine whose state is a running hash. Each command contributes its index and its first
+ * eight bytes, or its length if it is shorter. The result of a command is the new hash. An array of
+ * earlier hashes makes the snapshots larger.
  */
 public final class HashStateMachine implements StateMachine {
   private static final int REGISTERS = 48;

@@ -16,7 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * The state for tests of Raft itself. It is a {@link HashStateMachine}, so states are cheap to compare. Optionally, the commands are also applied to a coordination table, the state machine of leases.
+ * The state for tests of Raft itself. It is a {@link HashStateMachine}, so states are cheap to
+ * compare. Optionally, the commands are also applied to a coordination table, the state machine of
+ * leases.
  */
 public final class HashedState implements SimulatedState {
   private final HashStateMachine machine = new HashStateMachine();
@@ -136,7 +138,8 @@ public final class HashedState implements SimulatedState {
   }
 
   /**
-   * Returns the padding for a snapshot. The bytes are pseudo-random and depend on the state, so that the content hash reveals a transfer that mixes up snapshot parts.
+   * Returns the padding for a snapshot. The bytes are pseudo-random and depend on the state, so
+   * that the content hash reveals a transfer that mixes up snapshot parts.
    */
   private byte[] ballast() {
     byte[] bytes = new byte[ballastBytes];

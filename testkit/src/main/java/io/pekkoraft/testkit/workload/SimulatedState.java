@@ -56,7 +56,10 @@ public interface SimulatedState {
   /** Replaces the whole state with the snapshot that was taken at this index. */
   void restore(long index, InputStream in) throws IOException;
 
-  /** Returns whether to compare the state at this index. A large state may be compared less often, to save time. */
+  /**
+   * Returns whether to compare the state at this index. A large state may be compared less often,
+   * to save time.
+   */
   default boolean isComparedAt(long index) {
     return true;
   }

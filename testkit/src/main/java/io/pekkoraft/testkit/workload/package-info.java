@@ -1,6 +1,6 @@
 /**
- * The states that simulated members replicate: a running hash, or an application's state
- * machine. Start with {@link io.pekkoraft.testkit.workload.SimulatedState}.
+ * The states that simulated members replicate: a running hash, or an application's state machine.
+ * Start with {@link io.pekkoraft.testkit.workload.SimulatedState}.
  */
 @InternalApi
 @NullMarked

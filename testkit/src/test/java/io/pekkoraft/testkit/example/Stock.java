@@ -29,7 +29,10 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
   private final MVMap<String, Long> articles;
   private final MVMap<String, byte[]> places;
 
-  /** Opens the store with H2's time-based and size-based automatic commits disabled. Applied commands must reach the disk only through {@link #commit}. */
+  /**
+   * Opens the store with H2's time-based and size-based automatic commits disabled. Applied
+   * commands must reach the disk only through {@link #commit}.
+   */
   Stock(Path file) {
     store =
         new MVStore.Builder()

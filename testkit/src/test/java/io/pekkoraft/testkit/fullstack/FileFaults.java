@@ -83,7 +83,10 @@ final class FileFaults {
     }
   }
 
-  /** Wipes a member's disk. Any planned damage must occur first, because a wiped disk has nothing to damage. */
+  /**
+   * Wipes a member's disk. Any planned damage must occur first, because a wiped disk has nothing to
+   * damage.
+   */
   private void wipeSome() {
     List<String> there =
         cluster.names().stream().filter(name -> mayStrike(name) && !wiped.contains(name)).toList();
@@ -99,7 +102,10 @@ final class FileFaults {
     return names.get(random.nextInt(names.size()));
   }
 
-  /** Damages a member's files. Compares its flushed events before and after, to decide whether data was lost. */
+  /**
+   * Damages a member's files. Compares its flushed events before and after, to decide whether data
+   * was lost.
+   */
   private boolean damage(String name) {
     Machine machine = cluster.machine(name);
     boolean founded = cluster.disks().look(machine).founded();

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Injects the faults of a plan one after another, and undoes each after a while. */
 final class FullStackFaults {
-  /** The number of messages after which a run must have seen each planned message fault. At a fault rate of 2%, only one run in 24,000 sees none. */
+  /**
+   * The number of messages after which a run must have seen each planned message fault. At a fault
+   * rate of 2%, only one run in 24,000 sees none.
+   */
   private static final int ENOUGH_MESSAGES = 500;
 
   /** Limits the wait for a storage call, because a failed or idle member does not use its disk. */

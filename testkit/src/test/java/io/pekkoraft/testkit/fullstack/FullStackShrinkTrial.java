@@ -5,7 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one full-stack seed for a mutation test, and shrinks the run if it fails. The result has five tab-separated fields: the violated invariant, the original plan, the shrunk plan, the number of runs used, and the invariant that a replay violates. */
+/**
+ * Runs one full-stack seed for a mutation test, and shrinks the run if it fails. The result has
+ * five tab-separated fields: the violated invariant, the original plan, the shrunk plan, the number
+ * of runs used, and the invariant that a replay violates.
+ */
 public final class FullStackShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
 

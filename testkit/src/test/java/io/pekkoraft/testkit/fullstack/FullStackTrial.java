@@ -5,7 +5,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed of {@link FullStackSwarm} for a mutation test. {@code Trial} loads this class by name. */
+/**
+ * Runs one seed of {@link FullStackSwarm} for a mutation test. {@code Trial} loads this class by
+ * name.
+ */
 public final class FullStackTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {

@@ -15,7 +15,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Sends corrupted copies of recent messages to the members. Some copies have a header for another group or process, and may also have a much higher term. The member must drop and report them. Other copies have malformed bytes, which the serializer must reject. */
+/**
+ * Sends corrupted copies of recent messages to the members. Some copies have a header for another
+ * group or process, and may also have a much higher term. The member must drop and report them.
+ * Other copies have malformed bytes, which the serializer must reject.
+ */
 final class MessageFaults {
   private static final EnvelopeSerializer CODEC = new EnvelopeSerializer();
   private static final List<ForeignHeader> HEADERS = List.of(ForeignHeader.values());

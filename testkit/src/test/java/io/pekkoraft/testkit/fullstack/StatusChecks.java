@@ -77,7 +77,8 @@ final class StatusChecks {
   /**
    * Checks a status that a member has returned.
    *
-   * @param applied the state machine's applied index when the status was requested; the status must show at least this index
+   * @param applied the state machine's applied index when the status was requested; the status must
+   *     show at least this index
    */
   void answered(String name, RaftGroup group, long applied, RaftStatus now) {
     if (now.reason().startsWith(SILENT)) {

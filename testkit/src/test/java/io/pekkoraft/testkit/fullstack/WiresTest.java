@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the members' direct connections in the simulated network. As in production, they replace Artery for Raft messages. */
+/**
+ * Tests the members' direct connections in the simulated network. As in production, they replace
+ * Artery for Raft messages.
+ */
 class WiresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

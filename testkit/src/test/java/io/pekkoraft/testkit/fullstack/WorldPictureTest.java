@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Checks that a {@link Picture}, the HTML diagram of a full-stack run, matches the events that occurred. */
+/**
+ * Checks that a {@link Picture}, the HTML diagram of a full-stack run, matches the events that
+ * occurred.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WorldPictureTest {

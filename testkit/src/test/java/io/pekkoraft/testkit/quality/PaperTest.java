@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every class, method, test and scenario mentioned in {@code docs/internals/paper.md} exists. */
+/**
+ * Checks that every class, method, test and scenario mentioned in {@code docs/internals/paper.md}
+ * exists.
+ */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`(\\w+/[\\w-]+)`");

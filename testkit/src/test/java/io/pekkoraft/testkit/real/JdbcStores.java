@@ -68,7 +68,10 @@ final class JdbcStores {
               """);
     }
 
-    /** Asserts that every documented key is a known setting. Connection settings are skipped, because a wrong key there already makes the connection fail. */
+    /**
+     * Asserts that every documented key is a known setting. Connection settings are skipped,
+     * because a wrong key there already makes the connection fail.
+     */
     private static void assertAllKeysAreRead(Config shown) {
       Config packaged = ConfigFactory.defaultReference();
       Config plugin = packaged.getConfig("pekko.persistence.journal-plugin-fallback");

@@ -95,7 +95,10 @@ class LargeMessagesTest {
     }
   }
 
-  /** The last case uses the settings that older versions required, because they did not split large messages. */
+  /**
+   * The last case uses the settings that older versions required, because they did not split large
+   * messages.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

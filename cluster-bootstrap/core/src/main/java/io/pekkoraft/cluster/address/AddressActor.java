@@ -73,7 +73,8 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     void learnt(Map<NodeId, String> addresses);
 
     /**
-     * Called when another process has this node's id. The call is repeated for every message from that process, because a local member may begin to rejoin later and must then be stopped too.
+     * Called when another process has this node's id. The call is repeated for every message from
+     * that process, because a local member may begin to rejoin later and must then be stopped too.
      *
      * @param isNews true once for each start of that process
      */

@@ -79,8 +79,10 @@ public final class BackupDriver {
   private final List<String> notes = new ArrayList<>();
   private final List<String> troubles = new ArrayList<>();
   private BackupSurvey survey;
+
   /** The partitions' backups from one point in time, by group name; see {@link JournalCut}. */
   private Map<String, Begun> cut = Map.of();
+
   private boolean isComplete = true;
 
   /** Checks the survey, and creates the directory of the new set. Blocks. */
@@ -225,7 +227,11 @@ public final class BackupDriver {
             });
   }
 
-  /** Chooses the member to fetch from. The first attempts use the member that supplied the last set, because that set already has most of its files. That member may lag, so later attempts use the leader. */
+  /**
+   * Chooses the member to fetch from. The first attempts use the member that supplied the last set,
+   * because that set already has most of its files. That member may lag, so later attempts use the
+   * leader.
+   */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
         earlier(leader.group()).map(Entry::source).filter(node -> attempt <= ATTEMPTS / 2);
@@ -247,8 +253,11 @@ public final class BackupDriver {
   }
 
   // --- fetching
-  
-  /** Fetches all groups, the journal last. The journal's snapshots have already begun, so this order keeps the other groups' backups close to them in time. */
+
+  /**
+   * Fetches all groups, the journal last. The journal's snapshots have already begun, so this order
+   * keeps the other groups' backups close to them in time.
+   */
   private CompletionStage<Done> fetchAll() {
     Set<String> names = survey.groups();
     lastSet().ifPresent(set -> names.addAll(set.groups().keySet()));
@@ -333,7 +342,8 @@ public final class BackupDriver {
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();
     if (survey.hasReplaced(last)) {
-      notes.add("%s is left out: %s has it, but no process does".formatted(group, last.directory()));
+      notes.add(
+          "%s is left out: %s has it, but no process does".formatted(group, last.directory()));
       return CompletableFuture.completedFuture(Done.done());
     }
     String advice = ". If it is no longer needed, call PekkoRaft.delete for it on any node";

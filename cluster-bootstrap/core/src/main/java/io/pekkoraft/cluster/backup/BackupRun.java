@@ -84,7 +84,8 @@ final class BackupRun {
   }
 
   /**
-   * Whether the application has deleted a group since its last backup. Deletions before that backup are ignored, because they may only have taken the group off one process.
+   * Whether the application has deleted a group since its last backup. Deletions before that backup
+   * are ignored, because they may only have taken the group off one process.
    *
    * @param source the node that supplied the last backup. A deletion there counts regardless of its
    *     time

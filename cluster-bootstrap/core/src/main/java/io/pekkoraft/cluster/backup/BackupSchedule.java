@@ -44,7 +44,9 @@ import org.slf4j.event.Level;
  * continues the schedule. Backups of another incarnation of a group are never deleted, because they
  * may hold the only copy of lost writes.
  *
- * <p>Each leader backs up its own group, because the groups need no common point in time. The journal's partitions do need one, so an application with the journal uses {@link SetSchedule} instead.
+ * <p>Each leader backs up its own group, because the groups need no common point in time. The
+ * journal's partitions do need one, so an application with the journal uses {@link SetSchedule}
+ * instead.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);

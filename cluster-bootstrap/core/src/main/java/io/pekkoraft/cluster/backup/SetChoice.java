@@ -16,7 +16,11 @@ import java.util.function.Consumer;
 
 /** Selects and verifies the backup set to restore from a directory. All methods block. */
 public final class SetChoice {
-  /** Two sets that begin within this time of each other may be numbered out of order, for example when the schedule moves to another process. That is tolerated, because each set still has all writes from before its own start. */
+  /**
+   * Two sets that begin within this time of each other may be numbered out of order, for example
+   * when the schedule moves to another process. That is tolerated, because each set still has all
+   * writes from before its own start.
+   */
   private static final Duration OVERLAP = Duration.ofMinutes(1);
 
   private SetChoice() {}
@@ -104,7 +108,8 @@ public final class SetChoice {
   }
 
   /**
-   * Returns the complete sets that have later writes than the chosen set, although their numbers are not higher.
+   * Returns the complete sets that have later writes than the chosen set, although their numbers
+   * are not higher.
    *
    * @throws OperatorException if such a set has a lower number, and began more than {@link
    *     #OVERLAP} before or after the chosen one

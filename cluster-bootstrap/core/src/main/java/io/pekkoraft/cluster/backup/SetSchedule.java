@@ -59,7 +59,8 @@ final class SetSchedule {
 
   /**
    * @param self the Artery address of this process
-   * @param separate the per-group schedule, which is used instead while any process runs an older release
+   * @param separate the per-group schedule, which is used instead while any process runs an older
+   *     release
    */
   SetSchedule(
       ActorSystem<?> system,

@@ -115,7 +115,11 @@ public final class ConfigurationReader {
     return wanted.compareTo(longest) < 0 ? wanted : longest;
   }
 
-  /** Returns the error for a process that has a data directory but is not listed. It is probably a member with a misspelled id. If it ran as a client, it would report that it is ready, and nobody would notice that its groups lack a voter. */
+  /**
+   * Returns the error for a process that has a data directory but is not listed. It is probably a
+   * member with a misspelled id. If it ran as a client, it would report that it is ready, and
+   * nobody would notice that its groups lack a voter.
+   */
   private static OperatorException notListed(String id, List<ListedMember> members) {
     return OperatorException.configuration(
         ID

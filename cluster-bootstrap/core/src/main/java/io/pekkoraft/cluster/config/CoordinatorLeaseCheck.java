@@ -4,7 +4,10 @@ import com.typesafe.config.Config;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns if the coordinator of Pekko's Cluster Sharding is configured with a lease. Sharding does not recover if that lease is lost. */
+/**
+ * Warns if the coordinator of Pekko's Cluster Sharding is configured with a lease. Sharding does
+ * not recover if that lease is lost.
+ */
 public final class CoordinatorLeaseCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaseCheck.class);
 

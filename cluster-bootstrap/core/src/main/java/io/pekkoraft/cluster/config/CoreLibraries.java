@@ -31,7 +31,10 @@ public final class CoreLibraries {
           "io.netty.resolver.HostsFileEntriesProvider",
           null);
 
-  /** One class from each Netty module that this library uses, and from each module that calls Netty's native code. */
+  /**
+   * One class from each Netty module that this library uses, and from each module that calls
+   * Netty's native code.
+   */
   private static final List<Map.Entry<String, String>> NETTY_MODULES =
       List.of(
           Map.entry("netty-common", "io.netty.util.NetUtil"),

@@ -9,7 +9,9 @@ import org.apache.pekko.cluster.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements development mode ({@code pekko-raft-dev.conf}) where settings alone are not enough. */
+/**
+ * Implements development mode ({@code pekko-raft-dev.conf}) where settings alone are not enough.
+ */
 public final class Development {
   private static final Logger LOG = LoggerFactory.getLogger(Development.class);
   private static final String SETTING = "pekko-raft.node.development";
@@ -23,7 +25,8 @@ public final class Development {
   /**
    * Checks the settings for development mode. Call this before the data directory is opened.
    *
-   * @throws OperatorException unless this process is the only member. In this mode, each node forms its own Cluster
+   * @throws OperatorException unless this process is the only member. In this mode, each node forms
+   *     its own Cluster
    */
   public static void prepare(NodeConfiguration node) {
     Path directory = node.dataDirectory();

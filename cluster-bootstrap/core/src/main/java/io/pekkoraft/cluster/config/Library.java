@@ -71,7 +71,10 @@ public record Library(
     }
   }
 
-  /** Returns the jar's file name, which usually contains the version. The trailing "!/" of a nested jar's URL is removed. */
+  /**
+   * Returns the jar's file name, which usually contains the version. The trailing "!/" of a nested
+   * jar's URL is removed.
+   */
   private static String jarOf(Class<?> type) {
     CodeSource source = type.getProtectionDomain().getCodeSource();
     if (source == null || source.getLocation() == null) {

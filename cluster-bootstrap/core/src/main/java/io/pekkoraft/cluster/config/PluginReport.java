@@ -114,7 +114,10 @@ public final class PluginReport {
     }
   }
 
-  /** Compares plugins by class, because an application may have copied one of our sections to another plugin id. */
+  /**
+   * Compares plugins by class, because an application may have copied one of our sections to
+   * another plugin id.
+   */
   private static boolean hasSameClass(Config config, String plugin, String ours) {
     return value(config, plugin + CLASS).equals(value(config, ours + CLASS));
   }

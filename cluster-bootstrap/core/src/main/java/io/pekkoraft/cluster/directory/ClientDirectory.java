@@ -16,7 +16,9 @@ public final class ClientDirectory {
   private ClientDirectory() {}
 
   /**
-   * Refuses to run a client on a member's directory. The client would report that it is ready, and nobody would notice that the member's groups lack a voter. This method neither creates nor changes the directory. Blocks.
+   * Refuses to run a client on a member's directory. The client would report that it is ready, and
+   * nobody would notice that the member's groups lack a voter. This method neither creates nor
+   * changes the directory. Blocks.
    *
    * @throws OperatorException if the directory holds a member, or cannot be read
    */

@@ -64,7 +64,10 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Map<String, DeletionFile> deletions;
 
-  /** The callbacks of {@link #beforeReplacing}, by group name. Each closes the files that stay open after its member has stopped. */
+  /**
+   * The callbacks of {@link #beforeReplacing}, by group name. Each closes the files that stay open
+   * after its member has stopped.
+   */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
   /** Caches the names of all set-aside directories. Null if they have to be listed again. */
@@ -359,7 +362,10 @@ public final class DataDirectory implements AutoCloseable {
     deletion.write(files, name);
   }
 
-  /** Rejects a name that differs from another group's only in case. On a case-insensitive disk, deleting "Counter" would remove the files of "counter", or overwrite its deletion record. */
+  /**
+   * Rejects a name that differs from another group's only in case. On a case-insensitive disk,
+   * deleting "Counter" would remove the files of "counter", or overwrite its deletion record.
+   */
   private void requireExactCase(String name) throws IOException {
     String other = inOtherCase(name);
     if (other != null) {
@@ -371,7 +377,10 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Rejects a name whose directory or deletion record would be shared with another group, because the disk ignores case. */
+  /**
+   * Rejects a name whose directory or deletion record would be shared with another group, because
+   * the disk ignores case.
+   */
   private void requireOwnFiles(String name) throws IOException {
     if (provider instanceof DirectoryStorageProvider && LocalDirectory.ignoresCase(path)) {
       String other = inOtherCase(name);
@@ -463,7 +472,10 @@ public final class DataDirectory implements AutoCloseable {
     files.close();
   }
 
-  /** Prevents writes after the directory is unlocked. A deletion or a rejoin may still be running when its actor system has terminated. */
+  /**
+   * Prevents writes after the directory is unlocked. A deletion or a rejoin may still be running
+   * when its actor system has terminated.
+   */
   private void requireOpen() throws IOException {
     if (isClosed) {
       throw new IOException("the data directory was closed, because the actor system has ended");

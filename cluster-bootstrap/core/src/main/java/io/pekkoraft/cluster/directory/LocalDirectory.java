@@ -19,7 +19,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares a data directory on the local file system: creates it if necessary, and keeps other users out of it. The directory is rejected if it, or one of its main entries, is a symbolic link. A directory without a node's data must be empty. */
+/**
+ * Prepares a data directory on the local file system: creates it if necessary, and keeps other
+ * users out of it. The directory is rejected if it, or one of its main entries, is a symbolic link.
+ * A directory without a node's data must be empty.
+ */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";
 
@@ -66,7 +70,10 @@ public final class LocalDirectory {
     for (String name : NO_LINKS) {
       if (Files.isSymbolicLink(directory.resolve(name))) {
         throw DataDirectory.refuse(
-            directory, "has a symbolic link in it, '" + name + "'; replace the link with the real file or directory");
+            directory,
+            "has a symbolic link in it, '"
+                + name
+                + "'; replace the link with the real file or directory");
       }
     }
     if (PosixSupport.isPresent(directory)) {
@@ -114,7 +121,10 @@ public final class LocalDirectory {
     }
   }
 
-  /** Whether the directory is mounted read-only. The error text is checked too, because for a bind mount Java reports the flags of the whole file system. */
+  /**
+   * Whether the directory is mounted read-only. The error text is checked too, because for a bind
+   * mount Java reports the flags of the whole file system.
+   */
   private static boolean isReadOnly(Path directory, FileSystemException refused)
       throws IOException {
     return Files.getFileStore(directory).isReadOnly()

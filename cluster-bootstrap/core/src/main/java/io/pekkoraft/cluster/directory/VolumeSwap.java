@@ -33,7 +33,10 @@ public final class VolumeSwap {
 
   private VolumeSwap() {}
 
-  /** Whether an exchange leaves this file in place. Examples are the lock file and the subdirectories that exchanges create. */
+  /**
+   * Whether an exchange leaves this file in place. Examples are the lock file and the
+   * subdirectories that exchanges create.
+   */
   public static boolean isBesideContent(Path file) {
     return OWN.matcher(String.valueOf(file.getFileName())).matches()
         || LocalDirectory.mayPrecedeIdentity(file);

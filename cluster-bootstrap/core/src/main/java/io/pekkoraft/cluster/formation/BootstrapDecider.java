@@ -119,7 +119,11 @@ public final class BootstrapDecider {
             formed.group());
   }
 
-  /** Handles a node that has promised a different group than the existing one. This can happen to a founder that has lost its disk and has not heard of the existing group yet. It has cast no vote since the loss, so it can rejoin like any member that has lost its data. */
+  /**
+   * Handles a node that has promised a different group than the existing one. This can happen to a
+   * founder that has lost its disk and has not heard of the existing group yet. It has cast no vote
+   * since the loss, so it can rejoin like any member that has lost its data.
+   */
   private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
     String promised =
         exists(formed, teller) + "This node has promised to form another one, " + own.group();

@@ -175,7 +175,10 @@ public final class Formation {
     tell(new Restart(settings));
   }
 
-  /** Permits the founders to form the group. This member ignores the permission unless it names the member's id and current incarnation. */
+  /**
+   * Permits the founders to form the group. This member ignores the permission unless it names the
+   * member's id and current incarnation.
+   */
   public void permit(Configuration founders) {
     tell(new Permission(founders));
   }
@@ -220,7 +223,11 @@ public final class Formation {
     sleep.wakes();
   }
 
-  /** Reports a message from a member of another group with the same name. If this group has replaced the sender's group, the sender is told so. It would not find out by itself, because a member that has a leader does not ask other nodes about its group. */
+  /**
+   * Reports a message from a member of another group with the same name. If this group has replaced
+   * the sender's group, the sender is told so. It would not find out by itself, because a member
+   * that has a leader does not ask other nodes about its group.
+   */
   public void heardOther(NodeId member, GroupIdentity group) {
     tell(new OtherGroupSeen(member, group));
   }

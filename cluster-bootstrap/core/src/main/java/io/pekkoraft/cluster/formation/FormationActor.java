@@ -241,7 +241,11 @@ public final class FormationActor
     context.getSelf().tell(Internal.DECIDE);
   }
 
-  /** Watches for damage to the stored events. No more events are written once the group is formed, so the damage would otherwise go unnoticed until the next restart. The group would then lose a voter without warning. */
+  /**
+   * Watches for damage to the stored events. No more events are written once the group is formed,
+   * so the damage would otherwise go unnoticed until the next restart. The group would then lose a
+   * voter without warning.
+   */
   private void watchJournal() {
     ActorRef<Command> self = context.getSelf();
     endWatch =

@@ -8,7 +8,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers removed members and replaced groups. A newcomer that is removed while it catches up does not know that it was ever admitted. It keeps asking to join, and must not be admitted again. Likewise, a node must not join a group that a restore or recovery has replaced. Thread-safe.
+ * Remembers removed members and replaced groups. A newcomer that is removed while it catches up
+ * does not know that it was ever admitted. It keeps asking to join, and must not be admitted again.
+ * Likewise, a node must not join a group that a restore or recovery has replaced. Thread-safe.
  */
 @InternalApi
 public final class FormerMembers {

@@ -14,7 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which address of a member is used when the address book and the log disagree. The log is out of date after a member has moved. The configured address is out of date after a member was readmitted on another machine. So the log only fills gaps in the book. A known address is replaced when the member does not answer there, and has just sent a message from its logged or configured address.
+ * Decides which address of a member is used when the address book and the log disagree. The log is
+ * out of date after a member has moved. The configured address is out of date after a member was
+ * readmitted on another machine. So the log only fills gaps in the book. A known address is
+ * replaced when the member does not answer there, and has just sent a message from its logged or
+ * configured address.
  */
 final class MemberAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);

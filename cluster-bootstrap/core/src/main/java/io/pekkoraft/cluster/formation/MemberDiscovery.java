@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * the node is joining, has no leader or doubts an address, and it answers such requests from other
  * nodes. Runs in the {@link FormationActor}.
  *
- * <p>Members also announce the group periodically to a node that founded it alone; see {@link #tellSoleFounder}. A sleeping follower pauses these announcements only if it is connected to the founder, and the leader says that the founder sleeps too. A connection alone does not show that the founder's process still has its member.
+ * <p>Members also announce the group periodically to a node that founded it alone; see {@link
+ * #tellSoleFounder}. A sleeping follower pauses these announcements only if it is connected to the
+ * founder, and the leader says that the founder sleeps too. A connection alone does not show that
+ * the founder's process still has its member.
  */
 final class MemberDiscovery {
   private final Settings settings;
@@ -148,7 +151,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the listed or invited nodes that are not in it. They must be told of the recovery: if they still have a majority of the replaced group, they would never ask about it. Other addresses are not told, so that a trial restore with its own member list cannot stop the original group.
+   * If this member leads a recovered group, returns the addresses of the listed or invited nodes
+   * that are not in it. They must be told of the recovery: if they still have a majority of the
+   * replaced group, they would never ask about it. Other addresses are not told, so that a trial
+   * restore with its own member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -204,7 +210,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * Returns the members to which the group is announced periodically. Their settings may list only themselves, so after a disk loss they would have no node to ask. They are the sole founder, and any nodes that the proposal {@linkplain Proposal#invites invites}. While this member sleeps, it skips any member whose failure would wake it.
+   * Returns the members to which the group is announced periodically. Their settings may list only
+   * themselves, so after a disk loss they would have no node to ask. They are the sole founder, and
+   * any nodes that the proposal {@linkplain Proposal#invites invites}. While this member sleeps, it
+   * skips any member whose failure would wake it.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();

@@ -12,7 +12,8 @@ import org.apache.pekko.annotation.InternalApi;
  * promised to form it.
  *
  * @param group the group's names and random incarnation
- * @param configuration the first members, with the incarnations of their data directories, and a placeholder for each node that the proposal {@link #invites}
+ * @param configuration the first members, with the incarnations of their data directories, and a
+ *     placeholder for each node that the proposal {@link #invites}
  */
 @InternalApi
 public record Proposal(GroupIdentity group, Configuration configuration) {
@@ -25,7 +26,8 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
 
   /**
    * Whether the node should automatically set aside its data of the replaced group and join this
-   * one. Nodes are invited when only selected groups are restored or recovered, so that the nodes keep their other groups.
+   * one. Nodes are invited when only selected groups are restored or recovered, so that the nodes
+   * keep their other groups.
    */
   public boolean invites(NodeId id) {
     return admits(id, 0);
@@ -42,7 +44,9 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
   }
 
   /**
-   * Returns whether the other group took the place of this one. Two restores of one backup in the same second give the same identity. In that case, the group whose founder has the higher incarnation wins.
+   * Returns whether the other group took the place of this one. Two restores of one backup in the
+   * same second give the same identity. In that case, the group whose founder has the higher
+   * incarnation wins.
    */
   boolean isReplacedBy(Proposal other) {
     if (!group.equals(other.group)) {

@@ -34,7 +34,9 @@ import org.apache.pekko.annotation.InternalApi;
  * lists only itself forms the group without asking. It abandons that group when the members of the
  * earlier one contact it.
  *
- * <p>No other member could readmit a founder that lists only itself. So such a founder forms the group even if the shared write-ahead log is damaged, provided that neither that log nor the data directory shows a trace of the group.
+ * <p>No other member could readmit a founder that lists only itself. So such a founder forms the
+ * group even if the shared write-ahead log is damaged, provided that neither that log nor the data
+ * directory shows a trace of the group.
  *
  * <p>With {@code join}, a removed member that starts on an empty disk is admitted again, because it
  * looks like a new machine with that name.

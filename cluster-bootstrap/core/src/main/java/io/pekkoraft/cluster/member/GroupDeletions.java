@@ -147,7 +147,10 @@ public final class GroupDeletions {
     return Done.done();
   }
 
-  /** Rejects the deletion if a sole founder's group has gained other members. Their addresses are only in the log, so they could not be asked. Blocks. */
+  /**
+   * Rejects the deletion if a sole founder's group has gained other members. Their addresses are
+   * only in the log, so they could not be asked. Blocks.
+   */
   private void requireNotGrown(String group) {
     if (new GrowthMark(data.files(), group).isSet()) {
       throw new IllegalStateException(

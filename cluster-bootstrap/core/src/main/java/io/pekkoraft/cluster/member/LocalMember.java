@@ -191,7 +191,10 @@ public final class LocalMember extends MemberRequests {
     return membership.directory().wasStarted();
   }
 
-  /** Whether this member has run and its node is one of the group's founders, even if it has lost its disk since. */
+  /**
+   * Whether this member has run and its node is one of the group's founders, even if it has lost
+   * its disk since.
+   */
   public boolean isFounder() {
     return isFounder;
   }
@@ -319,7 +322,10 @@ public final class LocalMember extends MemberRequests {
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 
-  /** Appends remarks to the status for {@link #why}. {@link #status} omits them, because a learner is not ready while its status has a reason. */
+  /**
+   * Appends remarks to the status for {@link #why}. {@link #status} omits them, because a learner
+   * is not ready while its status has a reason.
+   */
   private static RaftStatus with(String remarks, RaftStatus status) {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
   }

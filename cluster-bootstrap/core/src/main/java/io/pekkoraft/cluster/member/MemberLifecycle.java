@@ -55,7 +55,10 @@ final class MemberLifecycle {
 
   private volatile MemberState state;
 
-  /** Completes when the run that {@link #endRun} stopped last has ended. Fails if that takes too long. */
+  /**
+   * Completes when the run that {@link #endRun} stopped last has ended. Fails if that takes too
+   * long.
+   */
   private CompletionStage<Done> runStopped = NOTHING;
 
   /** Completes when the latest run or rejoin preparation no longer uses the member's files. */
@@ -119,7 +122,10 @@ final class MemberLifecycle {
     return run;
   }
 
-  /** Runs a write to the member's files. Does nothing if the member has stopped, because its files may then be deleted. */
+  /**
+   * Runs a write to the member's files. Does nothing if the member has stopped, because its files
+   * may then be deleted.
+   */
   synchronized void unlessStopped(Runnable write) {
     if (!(state instanceof Stopped)) {
       write.run();

@@ -22,7 +22,10 @@ final class PresentAddresses {
     return remembered.withAddresses(member -> address(member, book, log));
   }
 
-  /** Replaces the addresses in a status with the current ones. The log still has the address at which each member joined. */
+  /**
+   * Replaces the addresses in a status with the current ones. The log still has the address at
+   * which each member joined.
+   */
   static RaftStatus in(RaftStatus status, AddressBook book) {
     Configuration present =
         status

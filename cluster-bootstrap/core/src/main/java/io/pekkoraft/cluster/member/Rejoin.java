@@ -99,7 +99,10 @@ final class Rejoin {
   }
 
   /**
-   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups that it does not know. But a group whose directory was just created has lost nothing. Only a sole founder needs this exception, because no other member can readmit it. Members of larger groups simply rejoin.
+   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log
+   * cannot tell which groups have lost events, it rejects all groups that it does not know. But a
+   * group whose directory was just created has lost nothing. Only a sole founder needs this
+   * exception, because no other member can readmit it. Members of larger groups simply rejoin.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();

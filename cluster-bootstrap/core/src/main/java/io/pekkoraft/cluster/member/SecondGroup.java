@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups
  * was formed by mistake. Thread-safe.
  *
- * <p>Waiting before forming a group would not prevent the conflict, because a network partition can outlast any wait.
+ * <p>Waiting before forming a group would not prevent the conflict, because a network partition can
+ * outlast any wait.
  */
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
@@ -100,7 +101,10 @@ final class SecondGroup {
         .formatted(own.node(), other, teller, own.group());
   }
 
-  /** Warns about the other group. Called if this node keeps its own group, so that an operator has to stop one of the two. */
+  /**
+   * Warns about the other group. Called if this node keeps its own group, so that an operator has
+   * to stop one of the two.
+   */
   synchronized void heard(NodeId teller, GroupIdentity other) {
     boolean isNews = presentWarning() == null;
     heardNanos = clock.getAsLong();

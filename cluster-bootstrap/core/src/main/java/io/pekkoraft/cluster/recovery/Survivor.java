@@ -111,7 +111,10 @@ public final class Survivor implements AutoCloseable {
       return isBeforeAdmission ? !NO_COMMANDS.equals(defect) : isCommit(snapshot, id());
     }
 
-    /** Returns this part as seen by a recovery that uses another node's store. The result has a defect if this part needs its own store. */
+    /**
+     * Returns this part as seen by a recovery that uses another node's store. The result has a
+     * defect if this part needs its own store.
+     */
     Part withoutStore() {
       String why =
           "its state is in a store of its own, and another node's store is used. A store outside"
@@ -218,7 +221,10 @@ public final class Survivor implements AutoCloseable {
     return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
   }
 
-  /** Whether the descriptor refers to a commit of the member's own store. Such a descriptor names no file. A witness's descriptor names none either, so witnesses are excluded. */
+  /**
+   * Whether the descriptor refers to a commit of the member's own store. Such a descriptor names no
+   * file. A witness's descriptor names none either, so witnesses are excluded.
+   */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
     return !snapshot.hasState() && member != null && !member.witness();

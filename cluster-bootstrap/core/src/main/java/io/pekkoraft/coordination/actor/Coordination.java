@@ -50,7 +50,8 @@ public final class Coordination {
    * Starts the session and the coordinator. Call this once per actor system and group.
    *
    * @param addresses supplies the known addresses of the members, as {@code
-   *     pekko://system@host:port}, and must be thread-safe. The session asks these members for the addresses of members that join later
+   *     pekko://system@host:port}, and must be thread-safe. The session asks these members for the
+   *     addresses of members that join later
    * @param hosted this process's member, or null in a client
    * @param begin receives the session id before the session starts, and returns the boot ids of
    *     earlier runs at the same address that have certainly ended

@@ -29,7 +29,11 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Delays a coordinated shutdown until the singletons of this process have stopped. It uses the phase in which Pekko waits for its own singletons. A member also waits for the singletons of other processes that are shutting down, because those singletons need a majority for their leases and their journal. If no majority will stay up, the member first gives the other processes with singletons a few seconds to begin their shutdown.
+ * Delays a coordinated shutdown until the singletons of this process have stopped. It uses the
+ * phase in which Pekko waits for its own singletons. A member also waits for the singletons of
+ * other processes that are shutting down, because those singletons need a majority for their leases
+ * and their journal. If no majority will stay up, the member first gives the other processes with
+ * singletons a few seconds to begin their shutdown.
  *
  * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by
  * looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot
@@ -40,7 +44,10 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
   private static final String PHASE = CoordinatedShutdown.PhaseClusterExiting();
 
-  /** The phases in which the barrier waits. In the last two, a member waits only for other processes, whose shutdown may be behind its own. */
+  /**
+   * The phases in which the barrier waits. In the last two, a member waits only for other
+   * processes, whose shutdown may be behind its own.
+   */
   private static final List<String> PHASES =
       List.of(
           PHASE,
@@ -50,7 +57,10 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Duration INTERVAL = Duration.ofMillis(25);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The longest expected gap between the stop signals when Kubernetes or Docker Compose stops all processes. */
+  /**
+   * The longest expected gap between the stop signals when Kubernetes or Docker Compose stops all
+   * processes.
+   */
   private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
 
   /** After this many election timeouts without a leader, the majority is assumed to be lost. */

@@ -15,7 +15,10 @@ public record OwnGroup(LongSupplier epoch, Predicate<String> isMemberAt) {
   /** For a process without a member. */
   static final OwnGroup UNKNOWN = new OwnGroup(() -> 0, address -> false);
 
-  /** Returns true if the reply is trusted. A reply from a known member is trusted even without the right epoch, because older releases send none. */
+  /**
+   * Returns true if the reply is trusted. A reply from a known member is trusted even without the
+   * right epoch, because older releases send none.
+   */
   boolean mayHaveSent(CoordinatorReply reply) {
     long own = epoch.getAsLong();
     return own == 0 || reply.pong().showsEpoch(own) || isMemberAt.test(reply.from());

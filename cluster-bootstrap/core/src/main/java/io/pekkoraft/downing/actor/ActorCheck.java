@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of entities and singletons that are not protected by the {@link Gate} or the node lease, or whose shard coordinator has unsafe settings. It inspects actors as they start, because {@link GateCheck} cannot see settings made in code. Thread-safe.
+ * Warns of entities and singletons that are not protected by the {@link Gate} or the node lease, or
+ * whose shard coordinator has unsafe settings. It inspects actors as they start, because {@link
+ * GateCheck} cannot see settings made in code. Thread-safe.
  */
 final class ActorCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);

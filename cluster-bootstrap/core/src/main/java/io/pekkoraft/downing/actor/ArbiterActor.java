@@ -126,7 +126,10 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** Asks the local member who leads, but only while reports need relaying. In a healthy Cluster, nodes report directly to the leader. */
+  /**
+   * Asks the local member who leads, but only while reports need relaying. In a healthy Cluster,
+   * nodes report directly to the leader.
+   */
   private void askForStatus() {
     if (needsLeader) {
       group.status().thenAccept(getContext().getSelf()::tell);

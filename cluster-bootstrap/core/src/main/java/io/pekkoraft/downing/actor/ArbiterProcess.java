@@ -12,7 +12,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arbiter's access to its process. It keeps connections to all admitted nodes even while the member is a follower, so that it can tell which nodes have crashed as soon as the member becomes the leader.
+ * The arbiter's access to its process. It keeps connections to all admitted nodes even while the
+ * member is a follower, so that it can tell which nodes have crashed as soon as the member becomes
+ * the leader.
  */
 final class ArbiterProcess implements ArbiterPort {
   private final Transport transport;

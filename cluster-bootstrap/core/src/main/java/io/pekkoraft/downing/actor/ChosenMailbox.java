@@ -72,7 +72,10 @@ final class ChosenMailbox {
             props, system.dispatchers().lookup(props.dispatcher()).configurator().config());
   }
 
-  /** Warns if the chosen mailbox sets a stash capacity. That setting has no effect, because a classic stash reads the settings of the deployment's mailbox. */
+  /**
+   * Warns if the chosen mailbox sets a stash capacity. That setting has no effect, because a
+   * classic stash reads the settings of the deployment's mailbox.
+   */
   private static void warnOfStash(Props chosen, ActorSystem system) {
     Config config = system.settings().config();
     String own = chosen.deploy().mailbox() + ".stash-capacity";

@@ -27,7 +27,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of downing. A process with a member of the coordination group runs the arbiter, which grants node leases and expels nodes. A node of a Pekko Cluster runs the agent, which keeps the node's lease.
+ * Starts this process's part of downing. A process with a member of the coordination group runs the
+ * arbiter, which grants node leases and expels nodes. A node of a Pekko Cluster runs the agent,
+ * which keeps the node's lease.
  */
 public final class Downing {
 

@@ -15,7 +15,10 @@ import org.apache.pekko.remote.PhiAccrualFailureDetector;
  * downed member only when it is unreachable too.
  */
 public final class ExpulsionDetector implements FailureDetector, FailureDetectorWithAddress {
-  /** The expelled addresses of each actor system. The key is the event stream, because Pekko gives a detector no other part of its actor system. */
+  /**
+   * The expelled addresses of each actor system. The key is the event stream, because Pekko gives a
+   * detector no other part of its actor system.
+   */
   private static final Map<EventStream, Set<String>> EXPELLED = new WeakHashMap<>();
 
   private final PhiAccrualFailureDetector heartbeats;

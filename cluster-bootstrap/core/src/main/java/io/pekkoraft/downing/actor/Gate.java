@@ -154,7 +154,11 @@ final class Gate implements Extension {
     return false;
   }
 
-  /** Applies the node's state, and wakes the waiting actors if they may run. It is called at each tick and each lease renewal, so an actor that begins to wait during one call is woken by the next. */
+  /**
+   * Applies the node's state, and wakes the waiting actors if they may run. It is called at each
+   * tick and each lease renewal, so an actor that begins to wait during one call is woken by the
+   * next.
+   */
   void update(State present, long nowNanos) {
     boolean beginsToStop = !hasGivenUp() && (present == State.STOPPED || present == State.ENDED);
     if (present == State.PAUSED) {
@@ -177,7 +181,10 @@ final class Gate implements Extension {
     }
   }
 
-  /** Warns once if {@code pekko-raft-cluster.conf} has changed the store of remembered entities. Entities that were remembered in the default store then no longer start. */
+  /**
+   * Warns once if {@code pekko-raft-cluster.conf} has changed the store of remembered entities.
+   * Entities that were remembered in the default store then no longer start.
+   */
   void warnOfRememberedEntities() {
     String store = "pekko.cluster.sharding.remember-entities-store";
     if (SettingOrigins.isIncluded(system.settings().config(), store)
@@ -214,7 +221,10 @@ final class Gate implements Extension {
     return request.answer();
   }
 
-  /** Stops granting leases to singletons, because Pekko's shutdown would not wait for one that starts on an exiting node. */
+  /**
+   * Stops granting leases to singletons, because Pekko's shutdown would not wait for one that
+   * starts on an exiting node.
+   */
   synchronized void refuseFurtherSingletons() {
     refusesSingletons = true;
   }

@@ -66,7 +66,10 @@ final class GateCheck {
         "Pekko would be slow to remove an expelled node");
   }
 
-  /** Logs the effects of {@code pekko-raft-cluster.conf}, because that file overrides earlier settings and the defaults of other libraries. */
+  /**
+   * Logs the effects of {@code pekko-raft-cluster.conf}, because that file overrides earlier
+   * settings and the defaults of other libraries.
+   */
   static void announceInclude(ActorSystem<?> system) {
     Config config = system.settings().config();
     for (String key : hiddenDeployments(system)) {

@@ -16,7 +16,10 @@ final class LocalWork {
   private final String sharding;
   private final Set<ActorRef> gated;
 
-  /** Singletons are found through their managers, because a classic singleton may have no {@link GatedMailbox}. */
+  /**
+   * Singletons are found through their managers, because a classic singleton may have no {@link
+   * GatedMailbox}.
+   */
   private final Set<ActorRef> managers = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isHandOffOver;

@@ -39,7 +39,10 @@ final class OrderlyStop {
   /** The lease-loss callbacks of the shards that are handing off. */
   private final List<Runnable> shards = new ArrayList<>();
 
-  /** All leases ever granted to singleton managers. Released ones are kept, because during a handover a singleton keeps running after its lease is released. */
+  /**
+   * All leases ever granted to singleton managers. Released ones are kept, because during a
+   * handover a singleton keeps running after its lease is released.
+   */
   private final Set<String> singletons = new HashSet<>();
 
   private long deadlineNanos;

@@ -262,7 +262,9 @@ final class PekkoCluster implements ClusterMembership {
    * coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s
    * for the expelled node's reply.
    *
-   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. So a process quarantines the node only if it can deliver that notice itself. That takes a member of the coordination group and a direct connection to the node.
+   * <p>The quarantine also blocks the gossip that tells the node of its expulsion. So a process
+   * quarantines the node only if it can deliver that notice itself. That takes a member of the
+   * coordination group and a direct connection to the node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

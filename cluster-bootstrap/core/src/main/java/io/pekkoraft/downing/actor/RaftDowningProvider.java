@@ -10,7 +10,9 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does the work. This class does not start that actor, because it must also run while an application still uses the Split Brain Resolver during a rolling switch.
+ * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does
+ * the work. This class does not start that actor, because it must also run while an application
+ * still uses the Split Brain Resolver during a rolling switch.
  */
 public final class RaftDowningProvider extends DowningProvider {
 
@@ -40,7 +42,10 @@ public final class RaftDowningProvider extends DowningProvider {
     return FiniteDuration.apply(100, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns an actor that does nothing. Without one, Pekko would log that nodes have to be downed by hand. */
+  /**
+   * Returns an actor that does nothing. Without one, Pekko would log that nodes have to be downed
+   * by hand.
+   */
   @Override
   public Option<Props> downingActorProps() {
     return Option.apply(Props.empty());

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the
  * start of its shutdown until those actors have stopped. It removes its own marker before it waits
  * for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko
- * stops those actors, and is limited by that phase's timeout. The barrier has no phase of its own, because adding one would override the application's phase order.
+ * stops those actors, and is limited by that phase's timeout. The barrier has no phase of its own,
+ * because adding one would override the application's phase order.
  */
 final class ShutdownBarrier {
   /** The barrier avoids the default dispatcher, because entities may block it. */

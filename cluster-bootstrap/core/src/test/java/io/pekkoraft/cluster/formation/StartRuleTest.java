@@ -108,7 +108,10 @@ class StartRuleTest {
     assertThat(startsOf(FRESH.and(any(JOINS)).and(any(LEARNS)))).containsOnly(JOIN);
   }
 
-  /** After damage to the shared write-ahead log, a member is replaced even if its group is new. So a replacement does not prove that the group exists. */
+  /**
+   * After damage to the shared write-ahead log, a member is replaced even if its group is new. So a
+   * replacement does not prove that the group exists.
+   */
   @Test
   void the_replacement_of_a_member_that_never_ran_may_form_a_group_but_not_alone() {
     Predicate<StartFacts> replacement =

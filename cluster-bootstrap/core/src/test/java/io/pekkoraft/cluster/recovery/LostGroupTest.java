@@ -89,8 +89,7 @@ class LostGroupTest {
   }
 
   @Test
-  void emptying_a_group_ignores_a_second_group_that_was_set_aside()
-      throws IOException {
+  void emptying_a_group_ignores_a_second_group_that_was_set_aside() throws IOException {
     Part present = survivor("a", voters("a", "b", "c"), 3);
     Part second = ofSecondGroup(present, true);
 

@@ -198,7 +198,10 @@ class GateTest {
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
   }
 
-  /** After a long freeze, the shard passivates its idle entities before the node learns of its expulsion. */
+  /**
+   * After a long freeze, the shard passivates its idle entities before the node learns of its
+   * expulsion.
+   */
   @Test
   void a_stop_message_that_already_waits_does_not_pass_on_an_expelled_node() {
     var classic = kit.system().classicSystem();

@@ -5,7 +5,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Hands out consecutive invoice numbers. It must be a singleton, because two instances would hand out the same numbers. */
+/**
+ * Hands out consecutive invoice numbers. It must be a singleton, because two instances would hand
+ * out the same numbers.
+ */
 // docs: begin actor
 public final class InvoiceNumbers {
   public sealed interface Command {}

@@ -174,7 +174,8 @@ public final class JournalAdmin {
    * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
    * its handler has stopped.
    *
-   * <p>The pause is stored but the stage fails in two cases: the handler is still working at the timeout, or the projection is not running on any reachable node. The call can be repeated.
+   * <p>The pause is stored but the stage fails in two cases: the handler is still working at the
+   * timeout, or the projection is not running on any reachable node. The call can be repeated.
    */
   public CompletionStage<Done> pause(String name, String key) {
     return control(OperatorJob.PAUSE.request(), name, key);
@@ -220,7 +221,8 @@ public final class JournalAdmin {
    * bytes have left the stores and logs of all members. Stop the entities first. It also works in a
    * full journal, and can be repeated.
    *
-   * @param wait the timeout for this call. Each member rewrites the whole store of each affected partition, so allow enough time, and pass many ids at once
+   * @param wait the timeout for this call. Each member rewrites the whole store of each affected
+   *     partition, so allow enough time, and pass many ids at once
    * @return a result once the data is deleted. Check {@link Erasure#isComplete} and {@link
    *     Erasure#unknownIds}
    */

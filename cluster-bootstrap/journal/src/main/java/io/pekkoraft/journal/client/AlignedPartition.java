@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * epoch and advances the clock to the latest clock of the other partitions.
  *
  * <p>Every client delays its commands until the partition is aligned, but only the first client has
- * to read the other clocks. In state machine version 2, partitions that do not answer are ignored, so that one lost partition cannot block the rest. That version also makes the clock jump forward in a new epoch, past the offsets of lost events. Commands that only change the migration lock store no items, so they are sent at once. Thread-safe.
+ * to read the other clocks. In state machine version 2, partitions that do not answer are ignored,
+ * so that one lost partition cannot block the rest. That version also makes the clock jump forward
+ * in a new epoch, past the offsets of lost events. Commands that only change the migration lock
+ * store no items, so they are sent at once. Thread-safe.
  */
 final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();

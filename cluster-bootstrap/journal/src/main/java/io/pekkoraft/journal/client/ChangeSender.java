@@ -86,7 +86,8 @@ final class ChangeSender {
 
   /**
    * Submits a change that is fenced only by its sequence number or revision. These numbers can
-   * repeat after a restore. So after a restore, the change fails unless this process has read or written the id in the new epoch.
+   * repeat after a restore. So after a restore, the change fails unless this process has read or
+   * written the id in the new epoch.
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
@@ -247,7 +248,8 @@ final class ChangeSender {
 
   /**
    * Returns whether to prepend a {@code Close} that advances the partition to the {@link
-   * SeenClock}. A command that changes the migration lock gets no {@code Close}, because no clock may advance until an import has locked all partitions.
+   * SeenClock}. A command that changes the migration lock gets no {@code Close}, because no clock
+   * may advance until an import has locked all partitions.
    */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * queries of this process. Requests are merged, so that at most one is in flight and at most one is
  * sent every 20 ms. Thread-safe.
  *
- * <p>A query that merges partitions can emit an event only when no partition can still store an earlier one. Advancing the clocks guarantees that, without relying on synchronized system clocks.
+ * <p>A query that merges partitions can emit an event only when no partition can still store an
+ * earlier one. Advancing the clocks guarantees that, without relying on synchronized system clocks.
  */
 final class CloseSender {
   private static final Duration INTERVAL = Duration.ofMillis(20);

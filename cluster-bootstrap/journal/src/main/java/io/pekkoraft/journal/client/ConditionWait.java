@@ -28,7 +28,8 @@ public final class ConditionWait {
   }
 
   /**
-   * Waits until the keys of deleted events are removed from the store. A large deletion is acknowledged first, and its keys are removed in the background.
+   * Waits until the keys of deleted events are removed from the store. A large deletion is
+   * acknowledged first, and its keys are removed in the background.
    */
   public static CompletionStage<Boolean> forRemovals(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {

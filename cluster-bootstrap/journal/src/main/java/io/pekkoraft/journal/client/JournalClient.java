@@ -99,7 +99,8 @@ public interface JournalClient extends AutoCloseable {
   /**
    * Stores a durable state.
    *
-   * @param revision the stored revision plus one. If the id has no state, any positive revision is accepted; but only 1 once the client has seen the epoch change
+   * @param revision the stored revision plus one. If the id has no state, any positive revision is
+   *     accepted; but only 1 once the client has seen the epoch change
    * @param tag the tag, or an empty string
    */
   CompletionStage<Void> upsertState(
@@ -126,7 +127,8 @@ public interface JournalClient extends AutoCloseable {
       StampSelection selection, long after, long upTo, int max, ReadConsistency consistency);
 
   /**
-   * Returns a read consistency under which a read sees everything that this client has written, opened or read so far. Such a read needs no leader. Call this method again before each read.
+   * Returns a read consistency under which a read sees everything that this client has written,
+   * opened or read so far. Such a read needs no leader. Call this method again before each read.
    */
   ReadConsistency seenSoFar();
 

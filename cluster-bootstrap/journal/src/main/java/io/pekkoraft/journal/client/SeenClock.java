@@ -7,12 +7,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The latest clock value that this process has seen in any partition. With several partitions, each
- * command first advances its partition's clock to this value. So in queries, a write is ordered after everything that its process has written or read before, regardless of clock skew. Thread-safe.
+ * command first advances its partition's clock to this value. So in queries, a write is ordered
+ * after everything that its process has written or read before, regardless of clock skew.
+ * Thread-safe.
  */
 final class SeenClock {
   private static final Logger LOG = LoggerFactory.getLogger(SeenClock.class);
 
-  /** How long this node's time must stay ahead of the journal's clock before a warning is logged. A brief difference is normal after an outage. */
+  /**
+   * How long this node's time must stay ahead of the journal's clock before a warning is logged. A
+   * brief difference is normal after an outage.
+   */
   private static final long WARN_AFTER_MICROS = TimeUnit.SECONDS.toMicros(20);
 
   private static final long WARN_EVERY_MICROS = TimeUnit.MINUTES.toMicros(10);

@@ -181,7 +181,8 @@ public final class JournalGroup implements SystemService {
   }
 
   /**
-   * Returns the journal's health. If every member stores every partition, a local member that is not ready is ignored here, because the general health check reports it.
+   * Returns the journal's health. If every member stores every partition, a local member that is
+   * not ready is ignored here, because the general health check reports it.
    */
   @Override
   public CompletionStage<RaftHealth> health() {
@@ -283,7 +284,10 @@ public final class JournalGroup implements SystemService {
                     : CompletableFuture.completedFuture(own));
   }
 
-  /** Purges the partitions one at a time, because each purge needs disk space for the files that it rewrites. */
+  /**
+   * Purges the partitions one at a time, because each purge needs disk space for the files that it
+   * rewrites.
+   */
   public CompletionStage<Done> purge(Duration timeout) {
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();

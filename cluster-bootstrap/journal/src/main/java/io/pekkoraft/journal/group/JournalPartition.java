@@ -113,7 +113,10 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return false;
   }
 
-  /** The local member starts even if this process runs no entity, because the group needs it for a majority. */
+  /**
+   * The local member starts even if this process runs no entity, because the group needs it for a
+   * majority.
+   */
   @Override
   public boolean startsAtOnce() {
     return true;
@@ -149,7 +152,10 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
             });
   }
 
-  /** Does nothing. Entities must still be able to write, because Cluster Sharding hands them over later in the shutdown. */
+  /**
+   * Does nothing. Entities must still be able to write, because Cluster Sharding hands them over
+   * later in the shutdown.
+   */
   @Override
   public CompletionStage<Done> leave(Duration timeout) {
     return CompletableFuture.completedFuture(Done.done());

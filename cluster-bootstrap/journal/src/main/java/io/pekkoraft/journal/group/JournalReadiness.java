@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>No partition is locked by an import.
  * </ul>
  *
- * <p>A process without a member stays alive, though not ready, while it cannot find the journal that it has been using. If the members were started without their volumes, they have formed a new, empty journal, and a restart could make this process adopt it.
+ * <p>A process without a member stays alive, though not ready, while it cannot find the journal
+ * that it has been using. If the members were started without their volumes, they have formed a
+ * new, empty journal, and a restart could make this process adopt it.
  */
 final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();
@@ -40,7 +42,10 @@ final class JournalReadiness {
   private final List<JournalPartition> partitions;
   private final @Nullable PlacementGroup placement;
 
-  /** The last known migration lock mode of each partition. It is cached because a busy member may not answer a check in time. */
+  /**
+   * The last known migration lock mode of each partition. It is cached because a busy member may
+   * not answer a check in time.
+   */
   private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
 
   /**

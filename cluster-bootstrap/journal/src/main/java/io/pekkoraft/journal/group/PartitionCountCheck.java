@@ -18,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the configured partition count has changed since the journal's first start. The count is part of the group names, so a node with a wrong count looks for groups that do not exist. Those groups cannot form: formation needs all listed nodes, and a node with journal data refuses to start with a wrong count.
+ * Detects that the configured partition count has changed since the journal's first start. The
+ * count is part of the group names, so a node with a wrong count looks for groups that do not
+ * exist. Those groups cannot form: formation needs all listed nodes, and a node with journal data
+ * refuses to start with a wrong count.
  */
 final class PartitionCountCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCountCheck.class);

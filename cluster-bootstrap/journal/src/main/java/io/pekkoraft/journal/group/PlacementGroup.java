@@ -169,7 +169,10 @@ final class PlacementGroup implements SystemGroup {
     return member;
   }
 
-  /** Refuses to remove a node that still stores a partition, unless this process hosts that partition too and can therefore change its membership. */
+  /**
+   * Refuses to remove a node that still stores a partition, unless this process hosts that
+   * partition too and can therefore change its membership.
+   */
   CompletionStage<MembershipReport> guardRemoval(
       NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
     if (groups.data() == null || id.equals(here.configuration().id())) {
@@ -265,7 +268,9 @@ final class PlacementGroup implements SystemGroup {
 
   /**
    * Returns whether the local member is an established member of the placement group. No leader is
-   * required, since losing a zone can cost this group its majority while all partitions work. A member that has lost its disk is established only when it can vote again, so that a rollout does not replace the next disk too early.
+   * required, since losing a zone can cost this group its majority while all partitions work. A
+   * member that has lost its disk is established only when it can vote again, so that a rollout
+   * does not replace the next disk too early.
    */
   private boolean isEstablished(LocalMember member, RaftStatus status) {
     if (hasData && !hadTable && member.epoch() == 0) {

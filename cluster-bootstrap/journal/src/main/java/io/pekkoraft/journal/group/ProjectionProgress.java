@@ -25,7 +25,10 @@ public final class ProjectionProgress {
   /** The latest envelope, which may be in progress, failed or finished. */
   private @Nullable Supplier<EnvelopePosition> envelope;
 
-  /** The offset is stored as a durable state. This is the revision of that state on which the current progress is based. */
+  /**
+   * The offset is stored as a durable state. This is the revision of that state on which the
+   * current progress is based.
+   */
   private long revision;
 
   private boolean isUnfinished;

@@ -49,7 +49,8 @@ final class RemotePartition {
   }
 
   /**
-   * Checks the health with a linearizable read. Like an entity's requests, it needs a leader and a majority.
+   * Checks the health with a linearizable read. Like an entity's requests, it needs a leader and a
+   * majority.
    */
   CompletionStage<RaftHealth> health() {
     return group

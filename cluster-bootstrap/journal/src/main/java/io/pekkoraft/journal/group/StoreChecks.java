@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
 final class StoreChecks {
   private static final Logger LOG = LoggerFactory.getLogger(StoreChecks.class);
 
-  /** The delay before the first check. It is long enough not to slow down startup, and short enough for a process that restarts daily. */
+  /**
+   * The delay before the first check. It is long enough not to slow down startup, and short enough
+   * for a process that restarts daily.
+   */
   private static final Duration FIRST_AFTER = Duration.ofHours(1);
 
   private static final Duration EVERY = Duration.ofDays(1);

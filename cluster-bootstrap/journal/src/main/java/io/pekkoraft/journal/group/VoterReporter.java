@@ -31,11 +31,16 @@ final class VoterReporter {
   private static final long PERIOD_MICROS = JournalLimits.LEAD_MICROS / 3;
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** The check interval while the member is not ready. It is short because after an outage, the journal's clock lags until most voters have reported. */
+  /**
+   * The check interval while the member is not ready. It is short because after an outage, the
+   * journal's clock lags until most voters have reported.
+   */
   private static final Duration WHILE_NOT_READY = Duration.ofMillis(100);
 
   /**
-   * The timeout of a report, and the delay after an unknown outcome. The state machine keeps only the last few reports, so faster retries could displace the other voters' reports with duplicates.
+   * The timeout of a report, and the delay after an unknown outcome. The state machine keeps only
+   * the last few reports, so faster retries could displace the other voters' reports with
+   * duplicates.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

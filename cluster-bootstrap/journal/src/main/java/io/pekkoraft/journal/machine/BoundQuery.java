@@ -25,7 +25,10 @@ record BoundQuery(
     @Nullable EntityHead cachedHead,
     int maxKeys)
     implements SlowQueries.Captured {
-  /** One second, as a range of stamps. Writes that are this recent are almost always still in memory. */
+  /**
+   * One second, as a range of stamps. Writes that are this recent are almost always still in
+   * memory.
+   */
   private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
 
   /**

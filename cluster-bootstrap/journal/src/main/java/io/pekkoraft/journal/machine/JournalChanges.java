@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalChanges {
   /**
-   * The minimum distance by which the clock jumps ahead after a restore, so that it passes the stamps of lost events. A single node with a wrong clock cannot have moved those stamps this far ahead.
+   * The minimum distance by which the clock jumps ahead after a restore, so that it passes the
+   * stamps of lost events. A single node with a wrong clock cannot have moved those stamps this far
+   * ahead.
    */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 

@@ -7,7 +7,10 @@ import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
 
-/** The clock and the counters of a partition. The clock provides the {@linkplain Stamps stamps} that order events and state changes. All values are written to the store at each commit. */
+/**
+ * The clock and the counters of a partition. The clock provides the {@linkplain Stamps stamps} that
+ * order events and state changes. All values are written to the store at each commit.
+ */
 final class JournalCounters {
 
   /** The latest time to which a new epoch moves the clock. It leaves room for 2^51 more stamps. */

@@ -234,7 +234,8 @@ public final class JournalMachine
   }
 
   /**
-   * Hashes the clock and the counters, to detect a member whose clock diverges. Comparing results is not enough, because not all results contain the clock.
+   * Hashes the clock and the counters, to detect a member whose clock diverges. Comparing results
+   * is not enough, because not all results contain the clock.
    */
   @Override
   public long hashOfState() {

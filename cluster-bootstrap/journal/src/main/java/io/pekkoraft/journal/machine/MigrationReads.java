@@ -23,7 +23,8 @@ final class MigrationReads {
 
   /**
    * Answers a migration query, or returns null for an ordinary query that is allowed. Snapshots can
-   * be loaded during an import, because the import verifies its copies. An entity still cannot recover, because its request for events is rejected.
+   * be loaded during an import, because the import verifies its copies. An entity still cannot
+   * recover, because its request for events is rejected.
    */
   static byte @Nullable [] answer(StoreView store, Predicate<byte[]> isDeleted, PageQuery query) {
     if (query instanceof PageQuery.Scan scan) {

@@ -5,7 +5,10 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.StoreView;
 import java.util.HexFormat;
 
-/** Answers a query from an index whose keys end with stamps. A stamp is the position of an event or a state change in the journal. */
+/**
+ * Answers a query from an index whose keys end with stamps. A stamp is the position of an event or
+ * a state change in the journal.
+ */
 final class StampScan {
   /** Decides whether an entry of the index belongs on the page. */
   interface Selector {

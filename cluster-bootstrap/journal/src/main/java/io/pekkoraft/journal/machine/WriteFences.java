@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *       the recovery or never stored.
  *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state
  *       machine version 2 on, only the owner changes snapshots.
- *   <li>After a restore, a running entity may hold state that the journal has lost. It cannot delete events or change snapshots until its process has opened or written the id again.
+ *   <li>After a restore, a running entity may hold state that the journal has lost. It cannot
+ *       delete events or change snapshots until its process has opened or written the id again.
  *   <li>A duplicate of the latest write succeeds without being stored again. The boot id and
  *       request count identify it, so there are no sessions that could expire.
  * </ol>

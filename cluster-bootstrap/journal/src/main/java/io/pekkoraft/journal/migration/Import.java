@@ -116,7 +116,8 @@ final class Import {
   }
 
   /**
-   * Unlocks the journal if nothing was copied. This uses a new {@link MigrationRun}, which takes over the lock, so that delayed writes of the failed run are rejected.
+   * Unlocks the journal if nothing was copied. This uses a new {@link MigrationRun}, which takes
+   * over the lock, so that delayed writes of the failed run are rejected.
    */
   private void leaveNoEmptyLock(Throwable failure) {
     try (MigrationRun next = new MigrationRun(plan.system())) {

@@ -6,7 +6,10 @@ import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.StampedEvent;
 
-/** A unit of migrated data. An item's stamp encodes its query offset, and is 0 if there is no offset to preserve. */
+/**
+ * A unit of migrated data. An item's stamp encodes its query offset, and is 0 if there is no offset
+ * to preserve.
+ */
 sealed interface Item {
   /** Returns a readable name that identifies the item. */
   String name();

@@ -30,7 +30,8 @@ final class JdbcBatch implements AutoCloseable {
   }
 
   /**
-   * Adds a row to the batch. A parameter of type {@code Optional<SerializedValue>} fills three columns: the serializer id, the manifest and the bytes.
+   * Adds a row to the batch. A parameter of type {@code Optional<SerializedValue>} fills three
+   * columns: the serializer id, the manifest and the bytes.
    */
   void add(String insert, Object... parameters) throws SQLException {
     PreparedStatement statement = statements.get(insert);

@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 final class RaftReader {
   private static final String ACTION = "read the replicated journal";
 
-  /** The maximum number of entity types for which events are read in offset order. The merge keeps one page per type in memory. */
+  /**
+   * The maximum number of entity types for which events are read in offset order. The merge keeps
+   * one page per type in memory.
+   */
   private static final int MAX_TYPES = 256;
 
   /** The number of events buffered for each entity type, divided among the partitions. */

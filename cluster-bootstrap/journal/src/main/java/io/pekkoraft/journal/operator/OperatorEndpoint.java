@@ -42,7 +42,10 @@ public final class OperatorEndpoint implements Extension {
   private static final Duration REPEAT_EVERY = Duration.ofMillis(500);
   private static final int MAX_UNANSWERED = 20;
 
-  /** How long a result is kept to answer duplicates of its request. This is longer than a sender retries without a reply. */
+  /**
+   * How long a result is kept to answer duplicates of its request. This is longer than a sender
+   * retries without a reply.
+   */
   private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
 
   private static final ExtensionId<OperatorEndpoint> ID =

@@ -8,7 +8,9 @@ import java.io.IOException;
  * node starts without journal data, and removed once the placement table lists all partitions.
  *
  * <p>A node forms a partition only if it has the marker, is a founder of the placement group, and
- * finds the partition missing in the table. So losing a disk or the table cannot cause a partition to be formed again without its data. A founder that loses its disk before the partitions are formed gets a new marker, because the other founders cannot form them without it.
+ * finds the partition missing in the table. So losing a disk or the table cannot cause a partition
+ * to be formed again without its data. A founder that loses its disk before the partitions are
+ * formed gets a new marker, because the other founders cannot form them without it.
  */
 public final class FounderMark {
   private final Storage directory;

@@ -37,7 +37,8 @@ final class MoveRule {
   }
 
   /**
-   * Returns the nodes with a replica, including any that rejoined with an empty disk and cannot vote yet.
+   * Returns the nodes with a replica, including any that rejoined with an empty disk and cannot
+   * vote yet.
    */
   private static List<NodeId> holders(Configuration members) {
     return members.members().stream()

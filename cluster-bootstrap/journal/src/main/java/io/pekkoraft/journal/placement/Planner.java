@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Planner {
   /**
-   * How long a move's target may take to join the partition or to respond before the move is abandoned.
+   * How long a move's target may take to join the partition or to respond before the move is
+   * abandoned.
    */
   private static final long TARGET_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 

@@ -29,7 +29,10 @@ final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** After this many rounds without being ready, a member checks whether it was removed from its group. */
+  /**
+   * After this many rounds without being ready, a member checks whether it was removed from its
+   * group.
+   */
   private static final int ROUNDS_UNTIL_CHECK = 20;
 
   private final LocalReplica replica;
@@ -104,7 +107,8 @@ final class ReplicaKeeper {
 
   /**
    * Stops the replica after the current step and keeps its data. Called when the journal was
-   * recovered without this node. The replica might not stop by itself, because its old group may still have a majority.
+   * recovered without this node. The replica might not stop by itself, because its old group may
+   * still have a majority.
    */
   void stopPermanently() {
     work =

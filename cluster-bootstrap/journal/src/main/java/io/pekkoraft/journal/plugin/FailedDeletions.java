@@ -32,7 +32,8 @@ final class FailedDeletions {
   }
 
   /**
-   * Returns whether an entity that recovers at the revision {@code stored} would have its first or second write refused.
+   * Returns whether an entity that recovers at the revision {@code stored} would have its first or
+   * second write refused.
    */
   synchronized boolean obstructs(String id, long stored) {
     return refuses(id, stored + 1) || refuses(id, stored + 2);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * The epoch shows whether the journal was restored between the load and the replay. Thread-safe.
  */
 final class LoadedSnapshots implements Extension {
-  /** The maximum number of remembered loads. A limit is needed because no replay removes the entry if the entity stops or uses another journal. */
+  /**
+   * The maximum number of remembered loads. A limit is needed because no replay removes the entry
+   * if the entity stops or uses another journal.
+   */
   private static final int MAX_LOADS = 10_000;
 
   private static final ExtensionId<LoadedSnapshots> ID =

@@ -19,7 +19,10 @@ import scala.concurrent.ExecutionContext;
  * mailbox without waiting. Thread-safe.
  */
 final class RecoveringActors {
-  /** How long to wait for an actor's reply to {@code Identify}. It matters only if the actor hangs, since Pekko replies on behalf of a stopped actor. */
+  /**
+   * How long to wait for an actor's reply to {@code Identify}. It matters only if the actor hangs,
+   * since Pekko replies on behalf of a stopped actor.
+   */
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofHours(1);
 
   /** A queue for each id, because two instances of an entity can recover at the same time. */
@@ -55,7 +58,9 @@ final class RecoveringActors {
   }
 
   /**
-   * Delays each page until the actor has handled the previous one. While a page waits, one of its events is delivered now and then, because Pekko fails a recovery that receives no event within {@code recovery-event-timeout}.
+   * Delays each page until the actor has handled the previous one. While a page waits, one of its
+   * events is delivered now and then, because Pekko fails a recovery that receives no event within
+   * {@code recovery-event-timeout}.
    */
   private final class ActorPace implements PagedReplay.Pace {
     private final ActorRef actor;

@@ -50,7 +50,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Optional<OperatorException> refusal;
 
   /**
-   * Runs a task once this actor's mailbox is empty. By default the actor has a dispatcher with a single thread, so the task has to wait for the queued messages. This batches a burst of requests without the delay of a timer.
+   * Runs a task once this actor's mailbox is empty. By default the actor has a dispatcher with a
+   * single thread, so the task has to wait for the queued messages. This batches a burst of
+   * requests without the delay of a timer.
    */
   private final Executor afterMailbox = context().dispatcher();
 
@@ -179,7 +181,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Returns the highest sequence number, and makes this process the only writer of the id. Pekko calls this in every recovery.
+   * Returns the highest sequence number, and makes this process the only writer of the id. Pekko
+   * calls this in every recovery.
    *
    * @param ofSnapshot the sequence number of the entity's snapshot. That can be the number of a
    *     rejected event, in which case the entity continues above the highest stored number

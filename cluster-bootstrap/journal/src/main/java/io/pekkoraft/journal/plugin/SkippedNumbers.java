@@ -12,7 +12,10 @@ final class SkippedNumbers {
   /** The placeholder writer of a recovering entity, whose {@code writerUuid} is not known yet. */
   static final String NEXT_WRITER = "";
 
-  /** The maximum number of remembered gaps. If a gap is evicted, the entity's next write fails, and it has to recover again. */
+  /**
+   * The maximum number of remembered gaps. If a gap is evicted, the entity's next write fails, and
+   * it has to recover again.
+   */
   private static final int MAX_GAPS = 10_000;
 
   /** The numbers after {@code stored}, up to and including {@code last}. */

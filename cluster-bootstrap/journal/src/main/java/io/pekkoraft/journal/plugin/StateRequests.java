@@ -95,7 +95,10 @@ final class StateRequests<A> {
             });
   }
 
-  /** Deserializes a state. A deleted state keeps its revision, so that the entity can continue with the next one. */
+  /**
+   * Deserializes a state. A deleted state keeps its revision, so that the entity can continue with
+   * the next one.
+   */
   @SuppressWarnings("unchecked") // the caller chooses A, as with every store
   private CompletionStage<GetObjectResult<A>> convert(EntityState state) {
     SerializedValue value = state.value();

@@ -122,7 +122,8 @@ final class ProjectionRun<O, E> {
   }
 
   /**
-   * Returns a source that starts at the end of the surviving history. It is used when the stored offset refers to an event that was lost in a restore or a recovery.
+   * Returns a source that starts at the end of the surviving history. It is used when the stored
+   * offset refers to an event that was lost in a restore or a recovery.
    */
   @SuppressWarnings("unchecked") // the caller has checked that the stored offset is an Offset
   private Source<E, NotUsed> sourceAfterLoss(JournalQueryException lost) {

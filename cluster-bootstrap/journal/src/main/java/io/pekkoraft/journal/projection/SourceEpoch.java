@@ -11,7 +11,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.projection.BySlicesSourceProvider;
 
 /**
- * Keeps a projection from storing an offset after a partition that it reads was restored. In version 1 of the state machine, that partition's new events could get lower offsets, and would be skipped. {@link OffsetRecord} checks the partition that stores the offset, so this class is needed only if the projection does not read that partition.
+ * Keeps a projection from storing an offset after a partition that it reads was restored. In
+ * version 1 of the state machine, that partition's new events could get lower offsets, and would be
+ * skipped. {@link OffsetRecord} checks the partition that stores the offset, so this class is
+ * needed only if the projection does not read that partition.
  */
 final class SourceEpoch {
   private final JournalClient source;
@@ -22,7 +25,9 @@ final class SourceEpoch {
   }
 
   /**
-   * Returns the check if one is needed. It watches only one of the partitions that the projection reads. That is enough, because a query emits an offset only after the clocks of all its partitions have passed that offset.
+   * Returns the check if one is needed. It watches only one of the partitions that the projection
+   * reads. That is enough, because a query emits an offset only after the clocks of all its
+   * partitions have passed that offset.
    */
   static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
     List<JournalClient> sources =

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A time range in which a partition has no events or state changes, and never will have any. A query offset that claims to come from this partition and lies in the range must belong to a lost history or to another journal.
+ * A time range in which a partition has no events or state changes, and never will have any. A
+ * query offset that claims to come from this partition and lies in the range must belong to a lost
+ * history or to another journal.
  *
  * @param after the last microsecond before the gap
  * @param upTo the last microsecond of the gap
@@ -32,7 +34,8 @@ public record OffsetGap(Cause cause, long after, long upTo) {
   }
 
   /**
-   * Returns a copy of the list with an added {@code RESTORE} gap. Adjacent gaps are merged, so that a query can continue from a gap's {@code after} without landing in another gap.
+   * Returns a copy of the list with an added {@code RESTORE} gap. Adjacent gaps are merged, so that
+   * a query can continue from a gap's {@code after} without landing in another gap.
    */
   public static List<OffsetGap> withLost(List<OffsetGap> gaps, long after, long upTo) {
     List<OffsetGap> next = new ArrayList<>(gaps);

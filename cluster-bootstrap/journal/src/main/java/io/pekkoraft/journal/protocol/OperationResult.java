@@ -31,7 +31,8 @@ public record OperationResult(Code code, long value) {
      */
     CONTINUE(1),
     /**
-     * The operation's sequence number or revision does not follow the stored one. The value is the stored number.
+     * The operation's sequence number or revision does not follow the stored one. The value is the
+     * stored number.
      */
     CONFLICT(2),
     /** The id was opened again, or the journal was restored, after the sender had opened it. */

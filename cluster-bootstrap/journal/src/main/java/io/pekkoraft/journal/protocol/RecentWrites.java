@@ -39,7 +39,10 @@ public final class RecentWrites {
     return completeFrom;
   }
 
-  /** Forgets all writes. The caller must then add every write from {@code index} on. An index of 0 means that recording has not begun. */
+  /**
+   * Forgets all writes. The caller must then add every write from {@code index} on. An index of 0
+   * means that recording has not begun.
+   */
   public void restart(long index) {
     count = 0;
     completeFrom = index;

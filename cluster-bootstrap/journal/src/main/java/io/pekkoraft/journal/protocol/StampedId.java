@@ -1,6 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
-/** A persistence id with the {@linkplain Stamps stamp} of its first event, even if that event has been deleted. */
+/**
+ * A persistence id with the {@linkplain Stamps stamp} of its first event, even if that event has
+ * been deleted.
+ */
 public record StampedId(String persistenceId, long stamp) {
 
   public static StampedId read(FieldInput in) {

@@ -5,7 +5,8 @@ package io.pekkoraft.journal.protocol;
  * slice}. Stamps are positive and unique, and grow in the order of the log. The microseconds follow
  * the writers' clocks, but never go back.
  *
- * <p>An imported event that keeps its original offset has that offset in place of the microseconds. Such events cannot be found by time of day.
+ * <p>An imported event that keeps its original offset has that offset in place of the microseconds.
+ * Such events cannot be found by time of day.
  */
 public final class Stamps {
   public static final int SLICES = 1024;

@@ -36,7 +36,10 @@ final class EventDecoder {
       CompletableFuture<Object> payload,
       CompletableFuture<Option<Object>> metadata) {}
 
-  /** Deserializes an event. A failure is kept in the result, because failing the stage would fail the stream before earlier events are delivered. */
+  /**
+   * Deserializes an event. A failure is kept in the result, because failing the stage would fail
+   * the stream before earlier events are delivered.
+   */
   CompletionStage<Decoded> decode(String query, StampedEvent stored) {
     CompletableFuture<Object> payload = payloads.deserialize(stored.event().payload());
     var metadata = payloads.deserializeOptional(stored.event().metadata());

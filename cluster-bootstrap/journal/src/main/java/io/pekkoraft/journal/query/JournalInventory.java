@@ -33,7 +33,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * Lists the ids and sizes in the partitions. Each page is a linearizable read that can time out.
  */
 public final class JournalInventory {
-  /** The maximum number of ids in a page. It is small because each id costs a lookup in the store. */
+  /**
+   * The maximum number of ids in a page. It is small because each id costs a lookup in the store.
+   */
   private static final int PAGE_IDS = 256;
 
   private static final Comparator<String> KEY_ORDER =

@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Emits the items of several partitions in the order of their stamps, which determine their offsets. An item is emitted only when every partition has been read past its stamp, so no item with a lower offset can arrive later.
+ * Emits the items of several partitions in the order of their stamps, which determine their
+ * offsets. An item is emitted only when every partition has been read past its stamp, so no item
+ * with a lower offset can arrive later.
  *
  * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a
  * command that advances the clock. A mere difference between the partitions' clocks causes no

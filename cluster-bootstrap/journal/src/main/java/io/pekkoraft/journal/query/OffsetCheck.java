@@ -48,7 +48,10 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns a query that checks the offset when it first reads from the issuer. A first read is recognized by being linearizable. If the query does not read the issuer, nothing is checked, so the query never waits for an unrelated partition. The check runs after the read, so that a restore just before the read cannot go unnoticed.
+   * Returns a query that checks the offset when it first reads from the issuer. A first read is
+   * recognized by being linearizable. If the query does not read the issuer, nothing is checked, so
+   * the query never waits for an unrelated partition. The check runs after the read, so that a
+   * restore just before the read cannot go unnoticed.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(

@@ -7,7 +7,8 @@ import io.pekkoraft.journal.protocol.Topic;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Describes a query that is read in pages. In a query by persistence id, positions are sequence numbers. In all other queries they are stamps, which order all items of the journal.
+ * Describes a query that is read in pages. In a query by persistence id, positions are sequence
+ * numbers. In all other queries they are stamps, which order all items of the journal.
  *
  * @param name a description of the query for messages
  * @param topic the writes that can add items to the result

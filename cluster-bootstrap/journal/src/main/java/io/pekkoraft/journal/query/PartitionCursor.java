@@ -6,7 +6,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The read position and the buffered items for one partition, in a query that merges several partitions. Positions are stamps, which order all items of the journal. */
+/**
+ * The read position and the buffered items for one partition, in a query that merges several
+ * partitions. Positions are stamps, which order all items of the journal.
+ */
 final class PartitionCursor<T> {
   /** The number of buffered pages. With only one, the partitions could not be read in parallel. */
   private static final int PAGES = 2;

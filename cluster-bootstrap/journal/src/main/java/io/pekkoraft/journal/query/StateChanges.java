@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queries of durable state, shared by the Java and Scala stores. Only the latest revision is
- * stored, so a {@code current} query omits a state that changes after the query starts and before it is read. If the query included such changes, it might never complete.
+ * stored, so a {@code current} query omits a state that changes after the query starts and before
+ * it is read. If the query included such changes, it might never complete.
  */
 final class StateChanges {
 
@@ -97,7 +98,10 @@ final class StateChanges {
 
   private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
 
-  /** Deserializes a state. A failure is kept in the result, because failing the stage would fail the stream before earlier states are delivered. */
+  /**
+   * Deserializes a state. A failure is kept in the result, because failing the stage would fail the
+   * stream before earlier states are delivered.
+   */
   private CompletionStage<Decoded> decode(EntityState state) {
     SerializedValue value = state.value();
     return value == null

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 public final class DamagedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedFiles.class);
 
-  /** How many times a store is replaced automatically. Repeated damage needs an operator's attention. */
+  /**
+   * How many times a store is replaced automatically. Repeated damage needs an operator's
+   * attention.
+   */
   private static final int MAX_COPIES = 3;
 
   private DamagedFiles() {}

@@ -27,7 +27,8 @@ public interface OrderedStore extends StoreView {
   }
 
   /**
-   * Commits the store when a {@link #purge} asks for it. The purge cannot commit by itself, because it does not know the log position of the latest writes.
+   * Commits the store when a {@link #purge} asks for it. The purge cannot commit by itself, because
+   * it does not know the log position of the latest writes.
    */
   @FunctionalInterface
   interface Committer {
@@ -100,7 +101,8 @@ public interface OrderedStore extends StoreView {
    * the last commit. The stage may wait for captured views to be closed, and fails if the store is
    * closed first.
    *
-   * @param committer called after each step if the store has uncommitted writes. The old files stay on disk until a new commit replaces the one that links to them
+   * @param committer called after each step if the store has uncommitted writes. The old files stay
+   *     on disk until a new commit replaces the one that links to them
    */
   CompletionStage<Void> purge(Committer committer);
 

@@ -22,7 +22,10 @@ record RewriteStep(byte @Nullable [] last, long bytes) {
   /** The maximum size of a step. Large steps are preferred, because each costs a commit. */
   private static final long MAX_BYTES = 1L << 30;
 
-  /** A step uses at most one eighth of the free disk space, which leaves room for other levels and the application. */
+  /**
+   * A step uses at most one eighth of the free disk space, which leaves room for other levels and
+   * the application.
+   */
   private static final int SHARE_OF_FREE_SPACE = 8;
 
   /** Returns the step that starts at a key. It includes at least one file, if any is left. */

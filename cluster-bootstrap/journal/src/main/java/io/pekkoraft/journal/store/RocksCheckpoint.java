@@ -33,7 +33,10 @@ final class RocksCheckpoint {
   private final BooleanSupplier isClosing;
   private final long earlierErrors;
 
-  /** A RocksDB snapshot taken at the switch. {@link #pin} detects later writes by their sequence numbers, and the snapshot keeps compactions from erasing those numbers. */
+  /**
+   * A RocksDB snapshot taken at the switch. {@link #pin} detects later writes by their sequence
+   * numbers, and the snapshot keeps compactions from erasing those numbers.
+   */
   private final Snapshot moment;
 
   private RocksDB.@Nullable LiveFiles files;

@@ -84,7 +84,9 @@ public final class RocksStore implements OrderedStore {
   private @Nullable RocksCommit prepared;
 
   /**
-   * Whether RocksDB has refused the pending writes, as it does when the disk is full. Scans fail in this state. The flag makes the next write try RocksDB too, instead of being buffered. If that write fails, the member stops, and clients switch to other members.
+   * Whether RocksDB has refused the pending writes, as it does when the disk is full. Scans fail in
+   * this state. The flag makes the next write try RocksDB too, instead of being buffered. If that
+   * write fails, the member stops, and clients switch to other members.
    */
   private boolean isPendingRefused;
 

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** Entities and singletons keep their configured mailboxes and dispatchers, although the downing provider wraps their mailboxes to pause them when the node has no lease. */
+/**
+ * Entities and singletons keep their configured mailboxes and dispatchers, although the downing
+ * provider wraps their mailboxes to pause them when the node has no lease.
+ */
 @Tag("slow")
 @Tag("pekko-internals")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -141,7 +144,10 @@ class ChosenPropsIT {
     assertThat(OWNERS).containsExactly("cart", "cart");
   }
 
-  /** The coordinator takes no lease of its own. Its gated mailbox, which pauses when the node's lease expires, is all that keeps it from acting on stale state. */
+  /**
+   * The coordinator takes no lease of its own. Its gated mailbox, which pauses when the node's
+   * lease expires, is all that keeps it from acting on stale state.
+   */
   @Test
   void the_shard_coordinator_has_a_gated_mailbox() {
     handledBy("coordinated", DispatcherSelector.defaultDispatcher());

@@ -299,7 +299,10 @@ class DowningIT {
     }
   }
 
-  /** Without the quarantine, a shard coordinator would replicate its state to the terminating node, and wait for an answer. */
+  /**
+   * Without the quarantine, a shard coordinator would replicate its state to the terminating node,
+   * and wait for an answer.
+   */
   @Test
   @Tag("extended")
   void a_node_that_is_expelled_for_a_cut_is_quarantined_before_it_is_downed() {

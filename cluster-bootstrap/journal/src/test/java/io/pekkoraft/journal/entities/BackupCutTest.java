@@ -221,7 +221,8 @@ class BackupCutTest {
   /** Node a writes, node b drives the backup, and node c leads one partition. */
   @ParameterizedTest
   @EnumSource
-  void a_set_holds_a_prefix_of_the_writes_no_matter_when_a_fault_occurs(Fault fault) throws IOException {
+  void a_set_holds_a_prefix_of_the_writes_no_matter_when_a_fault_occurs(Fault fault)
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

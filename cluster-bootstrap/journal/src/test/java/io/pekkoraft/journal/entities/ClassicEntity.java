@@ -66,7 +66,10 @@ final class ClassicEntity {
       this.recovery = recovery;
     }
 
-    /** Persists each event as a separate atomic write. Pekko sends them to the journal in one request. */
+    /**
+     * Persists each event as a separate atomic write. Pekko sends them to the journal in one
+     * request.
+     */
     void write(Object... events) {
       for (Object event : events) {
         persistAsync(event, stored -> notes.add("stored " + lastSequenceNr()));

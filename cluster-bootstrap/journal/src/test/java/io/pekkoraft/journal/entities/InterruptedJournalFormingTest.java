@@ -124,7 +124,10 @@ class InterruptedJournalFormingTest {
         });
   }
 
-  /** The new node d is not ready until the placement group exists. Before that, it cannot tell whether it is new or has lost its disk. */
+  /**
+   * The new node d is not ready until the placement group exists. Before that, it cannot tell
+   * whether it is new or has lost its disk.
+   */
   @Test
   void placement_is_turned_on_together_with_a_longer_member_list() {
     withThreeOfFourListed(

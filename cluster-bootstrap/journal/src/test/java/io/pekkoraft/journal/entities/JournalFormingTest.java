@@ -91,7 +91,8 @@ class JournalFormingTest {
     "all, 2, journal-0-of-2 journal-1-of-2",
     "3, 2, journal-placement"
   })
-  void with_join_enabled_the_journal_forms_only_on_request(String replicas, int partitions, String groups) {
+  void with_join_enabled_the_journal_forms_only_on_request(
+      String replicas, int partitions, String groups) {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(JOIN + layout(replicas, partitions)))) {
       entities.cluster().elapse(Duration.ofSeconds(3));

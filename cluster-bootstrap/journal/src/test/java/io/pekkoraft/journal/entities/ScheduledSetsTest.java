@@ -84,8 +84,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void the_last_complete_set_is_kept_while_a_partition_has_no_leader()
-      throws IOException {
+  void the_last_complete_set_is_kept_while_a_partition_has_no_leader() throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
       ApplicationCluster cluster = entities.cluster();

@@ -27,7 +27,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged store is set aside only when a snapshot can replace it, because it may be the best remaining copy. */
+/**
+ * A damaged store is set aside only when a snapshot can replace it, because it may be the best
+ * remaining copy.
+ */
 class StoreReplacementTest {
 
   @Test

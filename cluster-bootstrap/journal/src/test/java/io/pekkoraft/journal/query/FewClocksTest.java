@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the journal's time when only one or two voters report their clocks. A witness sends no such reports. */
+/**
+ * Tests the journal's time when only one or two voters report their clocks. A witness sends no such
+ * reports.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FewClocksTest {

@@ -371,7 +371,10 @@ class MergedQueriesTest {
     world.ask("b", system -> own.of(id).write(id, 0, List.of(first)).thenApply(done -> true));
   }
 
-  /** Stores an event while the clocks of all nodes are an hour ahead. If only the client's clock were ahead, the journal would not adopt its time. */
+  /**
+   * Stores an event while the clocks of all nodes are an hour ahead. If only the client's clock
+   * were ahead, the journal would not adopt its time.
+   */
   private void storeAhead(int partition, String event) {
     setClocksAhead(Duration.ofHours(1));
     store(partition, event);

@@ -38,7 +38,10 @@ final class WritingProcess {
   private final List<String> steps = new ArrayList<>();
   private int runs;
 
-  /** The process unpacks RocksDB's native library into {@code unpacked}, and may leave it there if it is killed. */
+  /**
+   * The process unpacks RocksDB's native library into {@code unpacked}, and may leave it there if
+   * it is killed.
+   */
   WritingProcess(Path directory, Path unpacked) {
     this.directory = directory;
     this.unpacked = unpacked;

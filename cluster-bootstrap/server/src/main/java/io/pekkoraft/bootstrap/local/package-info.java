@@ -1,4 +1,7 @@
-/** The tools' main classes, under the names that earlier releases published. They delegate to {@code io.pekkoraft.cli}. */
+/**
+ * The tools' main classes, under the names that earlier releases published. They delegate to {@code
+ * io.pekkoraft.cli}.
+ */
 @InternalApi
 @NullMarked
 package io.pekkoraft.bootstrap.local;

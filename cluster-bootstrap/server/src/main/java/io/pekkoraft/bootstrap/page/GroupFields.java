@@ -57,7 +57,10 @@ final class GroupFields {
         .toList();
   }
 
-  /** Shortens an event about a command that could not be applied. The page already shows the full description below the verdict. */
+  /**
+   * Shortens an event about a command that could not be applied. The page already shows the full
+   * description below the verdict.
+   */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null
         ? event

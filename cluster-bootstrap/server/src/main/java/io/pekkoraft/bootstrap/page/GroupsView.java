@@ -70,7 +70,11 @@ final class GroupsView {
 
   private record Group(String name, HealthVerdict verdict, Map<String, Object> fields) {}
 
-  /** Returns the page's data. If there are many groups, only one is surveyed in full: the chosen group, or else the least healthy one. The others are summarized from the status of their local members. */
+  /**
+   * Returns the page's data. If there are many groups, only one is surveyed in full: the chosen
+   * group, or else the least healthy one. The others are summarized from the status of their local
+   * members.
+   */
   CompletionStage<Map<String, Object>> look(String chosen) {
     Map<String, Surveyor> groups = presentGroups();
     if (groups.size() <= GroupNames.FEW) {

@@ -33,7 +33,10 @@ final class JournalView {
   private final JournalAdmin admin;
   private final boolean showsData;
 
-  /** The latest measurement of the sizes. All viewers share it, and it may outlast the request that started it. */
+  /**
+   * The latest measurement of the sizes. All viewers share it, and it may outlast the request that
+   * started it.
+   */
   private @Nullable CompletableFuture<List<TypeSize>> sizes;
 
   JournalView(ActorSystem<?> system, boolean showsData) {

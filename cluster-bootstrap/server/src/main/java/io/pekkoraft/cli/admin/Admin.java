@@ -30,10 +30,16 @@ public interface Admin {
 
   Membership members();
 
-  /** Returns the health of the whole group as this member judges it; empty if the member cannot report that. */
+  /**
+   * Returns the health of the whole group as this member judges it; empty if the member cannot
+   * report that.
+   */
   Optional<Health> health();
 
-  /** Returns the member's state, from which the tool computes the health if {@link #health} is empty. */
+  /**
+   * Returns the member's state, from which the tool computes the health if {@link #health} is
+   * empty.
+   */
   Explanation report();
 
   /** Returns {@link io.pekkoraft.api.RaftGroup#record}. */

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The groups that a membership change affects, across all processes of an application. If the journal places its partitions on nodes automatically, the partitions are left out, because only that placement may change their members. */
+/**
+ * The groups that a membership change affects, across all processes of an application. If the
+ * journal places its partitions on nodes automatically, the partitions are left out, because only
+ * that placement may change their members.
+ */
 public final class ApplicationGroups {
   private final ProcessGroups asked;
   private final Map<String, Group> elsewhere;

@@ -165,7 +165,10 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
   }
 
-  /** Removes a member. Before it reports that there is no such member, it waits until the group has committed a configuration without it, because an earlier removal may still be uncommitted. */
+  /**
+   * Removes a member. Before it reports that there is no such member, it waits until the group has
+   * committed a configuration without it, because an earlier removal may still be uncommitted.
+   */
   @Override
   public Membership remove(String id) {
     try {

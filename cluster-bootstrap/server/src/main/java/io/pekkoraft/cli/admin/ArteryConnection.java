@@ -106,7 +106,7 @@ public final class ArteryConnection implements AutoCloseable {
               + " ("
               + refused.getMessage()
               + "): is the application up, and does this address match its"
-                    + " pekko.remote.artery.canonical.hostname and port?");
+              + " pekko.remote.artery.canonical.hostname and port?");
     }
   }
 
@@ -224,7 +224,8 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-  * Calls {@code create} with this connection's actor system and the Artery address of the process, and returns the result.
+   * Calls {@code create} with this connection's actor system and the Artery address of the process,
+   * and returns the result.
    *
    * @param member as for {@link #open}
    */
@@ -281,7 +282,7 @@ public final class ArteryConnection implements AutoCloseable {
                         notFound(
                             process
                                 + " runs no pekko-raft: it has not called PekkoRaft.get(system),"
-                                      + " or its version is too old for this tool"));
+                                + " or its version is too old for this tool"));
                   }
                 });
     return first;
@@ -310,8 +311,8 @@ public final class ArteryConnection implements AutoCloseable {
     return "no member of pekko-raft answers at "
         + hostAndPort
         + ". Check that this is the member's Artery port, and that the member can connect back to"
-              + " this machine. If the member uses TLS, give its configuration: --config FILE."
-              + " You may also have to give the name of its actor system: --member NAME@"
+        + " this machine. If the member uses TLS, give its configuration: --config FILE."
+        + " You may also have to give the name of its actor system: --member NAME@"
         + hostAndPort;
   }
 

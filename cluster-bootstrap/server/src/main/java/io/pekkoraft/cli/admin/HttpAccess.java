@@ -37,7 +37,10 @@ public final class HttpAccess {
   private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
   private static final String HTTPS = "https";
 
-  /** The client for plain HTTP. It has a dummy TLS context, because loading the JDK's trusted certificates would take longer than the rest of a short command. */
+  /**
+   * The client for plain HTTP. It has a dummy TLS context, because loading the JDK's trusted
+   * certificates would take longer than the rest of a short command.
+   */
   private static final HttpClient PLAIN =
       builder()
           .sslContext(new SSLContext(null, null, "none") {})
@@ -121,7 +124,8 @@ public final class HttpAccess {
       return "";
     }
     if (!uri.getScheme().equals(HTTPS)) {
-      return "%s closed the connection; if it serves HTTPS, use --node https://%s".formatted(node, node);
+      return "%s closed the connection; if it serves HTTPS, use --node https://%s"
+          .formatted(node, node);
     }
     if (has(causes, CertificateExpiredException.class)
         || has(causes, CertificateNotYetValidException.class)) {
@@ -130,13 +134,13 @@ public final class HttpAccess {
     }
     if (has(causes, CertPathBuilderException.class)
         || has(causes, CertPathValidatorException.class)) {
-      return ("the certificate of %s is not trusted: set %s to a PEM file with the certificate of the"
-              + " issuing CA")
+      return ("the certificate of %s is not trusted: set %s to a PEM file with the certificate of"
+                  + " the issuing CA")
           .formatted(node, AUTHORITIES);
     }
     if (has(causes, CertificateException.class)) {
-      return ("the certificate of %s is refused (%s): use a host name that the certificate lists, or"
-              + " give the node a certificate for this host name")
+      return ("the certificate of %s is refused (%s): use a host name that the certificate lists,"
+                  + " or give the node a certificate for this host name")
           .formatted(node, cause);
     }
     return ("the HTTPS connection to %s failed (%s): if the node serves plain HTTP, use --node"
@@ -145,7 +149,9 @@ public final class HttpAccess {
             node,
             cause,
             node,
-            file(CERTIFICATE) == null ? "" : "; otherwise it may have rejected the client certificate " + file(CERTIFICATE));
+            file(CERTIFICATE) == null
+                ? ""
+                : "; otherwise it may have rejected the client certificate " + file(CERTIFICATE));
   }
 
   private static boolean has(List<Throwable> causes, Class<? extends Throwable> kind) {

@@ -107,7 +107,11 @@ public record HttpAdmin(NodeClient client) implements Admin {
             "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
   }
 
-  /** Builds an explanation from {@code /members} and {@code /status}. Only the fields that a health verdict needs are filled in. The age of the state is zero, because these routes do not report it. */
+  /**
+   * Builds an explanation from {@code /members} and {@code /status}. Only the fields that a health
+   * verdict needs are filled in. The age of the state is zero, because these routes do not report
+   * it.
+   */
   @Override
   public Explanation report() {
     Membership members = members();

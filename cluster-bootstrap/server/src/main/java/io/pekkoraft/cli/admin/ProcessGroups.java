@@ -35,7 +35,10 @@ public final class ProcessGroups {
 
   static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
 
-  /** Extra time for a process to send its inventory (its groups and journal partitions). The process may first wait this long for its journal. */
+  /**
+   * Extra time for a process to send its inventory (its groups and journal partitions). The process
+   * may first wait this long for its journal.
+   */
   private static final Duration INVENTORY_DELAY = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -236,7 +239,9 @@ public final class ProcessGroups {
     return partitions;
   }
 
-  /** Asks the members of a group which groups their processes run. Returns the nodes by group name. */
+  /**
+   * Asks the members of a group which groups their processes run. Returns the nodes by group name.
+   */
   private Map<String, List<Node>> holdersAmong(String group) {
     Map<String, List<Node>> holders = new TreeMap<>();
     List<Node> nodes =

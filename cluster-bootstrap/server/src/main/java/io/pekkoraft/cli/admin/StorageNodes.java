@@ -20,9 +20,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Retires and reinstates the nodes that store the journal's partitions. A retired node gives up all its replicas. This class only updates the placement table, and the journal then moves the replicas. Usable until the {@link ArteryConnection} is closed. */
+/**
+ * Retires and reinstates the nodes that store the journal's partitions. A retired node gives up all
+ * its replicas. This class only updates the placement table, and the journal then moves the
+ * replicas. Usable until the {@link ArteryConnection} is closed.
+ */
 public final class StorageNodes {
-  /** The minimum timeout of a request. Without it, a request just before the deadline would time out and hide the real cause of a failure. */
+  /**
+   * The minimum timeout of a request. Without it, a request just before the deadline would time out
+   * and hide the real cause of a failure.
+   */
   private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
 
   private final TableClient client;
@@ -52,7 +59,7 @@ public final class StorageNodes {
     throw unfinished(
         next
             + " is not a storage node yet. Check that it sets pekko-raft.journal.replicas, and"
-                  + " does not set pekko-raft.node.learner");
+            + " does not set pekko-raft.node.learner");
   }
 
   /** Retires a node, if it is a storage node, and waits until all its replicas have moved away. */
@@ -75,7 +82,7 @@ public final class StorageNodes {
         throw unfinished(
             left
                 + ". The node is retired, so these partitions keep moving to other nodes as long"
-                      + " as they have a majority (see raft health); raft add "
+                + " as they have a majority (see raft health); raft add "
                 + id
                 + " cancels the retirement");
       }

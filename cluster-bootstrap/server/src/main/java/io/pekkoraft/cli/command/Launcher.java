@@ -173,7 +173,8 @@ public final class Launcher {
     Matcher parts = Pattern.compile("([0-9]{1,9})(ms|s|m|h|)").matcher(text);
     if (!parts.matches()) {
       throw new TypeConversionException(
-          "expected a number of seconds or a duration such as 500ms, 30s, 5m or 2h, but got " + text);
+          "expected a number of seconds or a duration such as 500ms, 30s, 5m or 2h, but got "
+              + text);
     }
     long number = Long.parseLong(parts.group(1));
     Duration duration =

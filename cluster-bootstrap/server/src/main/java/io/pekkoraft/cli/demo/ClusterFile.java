@@ -70,7 +70,10 @@ public final class ClusterFile {
     return List.copyOf(ids);
   }
 
-  /** Returns the file's entries, or an empty list if no node has data. A new group must not inherit old entries, because it waits for every listed node before it forms. */
+  /**
+   * Returns the file's entries, or an empty list if no node has data. A new group must not inherit
+   * old entries, because it waits for every listed node before it forms.
+   */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }

@@ -105,7 +105,11 @@ final class DemoCluster {
     }
   }
 
-  /** Returns true once all running members agree on a leader, and false if all nodes have exited or shutdown has begun. A removed node that has lost its data is expected to exit, so an exit is reported only after a leader has had time to say whether the node is still a member. */
+  /**
+   * Returns true once all running members agree on a leader, and false if all nodes have exited or
+   * shutdown has begun. A removed node that has lost its data is expected to exit, so an exit is
+   * reported only after a leader has had time to say whether the node is still a member.
+   */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
     long allLivedAt = start;
@@ -281,7 +285,9 @@ final class DemoCluster {
     suggest(
         commands.joinNode(ClusterFile.unused(clients.keySet())),
         "let another node join, and make it a member");
-    suggest(commands.raft("members"), "list the members; see --help for add, remove, replace, transfer");
+    suggest(
+        commands.raft("members"),
+        "list the members; see --help for add, remove, replace, transfer");
     console.say(
         "Ctrl-C stops these nodes and keeps their data. Nodes started with bin/run-node keep"
             + " running.");

@@ -36,7 +36,8 @@ public final class RunClusterCommand extends Subcommand {
   @Option(
       names = "--http-port",
       paramLabel = "PORT",
-      description = "The first node's HTTP port. The other nodes use the following ports. Default: 8081.")
+      description =
+          "The first node's HTTP port. The other nodes use the following ports. Default: 8081.")
   int httpPort = 8081;
 
   @Override

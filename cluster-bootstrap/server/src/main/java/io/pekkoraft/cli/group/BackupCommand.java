@@ -49,8 +49,7 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand extends GroupCommand {
   @Parameters(
       paramLabel = "FILE",
-      description =
-          "A directory for sets of backups. For the server, this may also be a new file.")
+      description = "A directory for sets of backups. For the server, this may also be a new file.")
   Path file = Path.of("");
 
   @Option(
@@ -92,7 +91,8 @@ public final class BackupCommand extends GroupCommand {
 
   private int fetchSet(Console console) {
     if (!groupName.isEmpty()) {
-      throw new IllegalArgumentException("a backup set always covers all groups of the application: omit --group");
+      throw new IllegalArgumentException(
+          "a backup set always covers all groups of the application: omit --group");
     }
     if (!Files.isDirectory(file)) {
       throw new IllegalArgumentException(

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Changes the members or the leader of one or more groups, and retries until the change succeeds,
  * is refused or times out.
  *
- * <p>The requests name the desired state, so they are safe to repeat without an idempotency key. A key would also be harmful: its lookup needs a working state machine, and the leader may be replaced precisely because its state machine has failed.
+ * <p>The requests name the desired state, so they are safe to repeat without an idempotency key. A
+ * key would also be harmful: its lookup needs a working state machine, and the leader may be
+ * replaced precisely because its state machine has failed.
  */
 final class Change {
   /** The placeholder name for the group of a single-group command. The output omits it. */
@@ -236,8 +238,8 @@ final class Change {
         return failed.withDetail(
             newcomer
                 + " has not asked to join: start it with --join, or set pekko-raft.node.join ="
-                      + " true in an application. If it was a member before, give it an empty"
-                      + " data directory");
+                + " true in an application. If it was a member before, give it an empty"
+                + " data directory");
       }
       return failed.at(node);
     }

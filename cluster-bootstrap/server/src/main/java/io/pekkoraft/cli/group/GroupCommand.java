@@ -105,7 +105,10 @@ abstract class GroupCommand extends Subcommand {
     return member.isEmpty() && nodes.isOneNode();
   }
 
-  /** Returns whether the nodes were given as a list or through the environment. Release 0.2.0 supported neither, so the output then need not match that release. */
+  /**
+   * Returns whether the nodes were given as a list or through the environment. Release 0.2.0
+   * supported neither, so the output then need not match that release.
+   */
   boolean isAddressList(Console console) {
     return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
   }

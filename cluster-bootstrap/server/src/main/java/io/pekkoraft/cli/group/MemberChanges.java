@@ -57,13 +57,16 @@ public final class MemberChanges {
     if (!application.idle().isEmpty()) {
       console.note(
           ("no process that answers runs [%s], so %s stays in these groups if it is a member."
-              + " Start these groups and repeat the command before you delete the node's data")
+                  + " Start these groups and repeat the command before you delete the node's data")
               .formatted(GroupNames.brief(application.idle()), id));
     }
     return forOutput(application.toLeave(id), application.asked());
   }
 
-  /** Rejects {@code --learner} if the journal places its partitions automatically. That placement makes every node a voter unless the node's own settings forbid it. */
+  /**
+   * Rejects {@code --learner} if the journal places its partitions automatically. That placement
+   * makes every node a voter unless the node's own settings forbid it.
+   */
   private static void requireCanLearn(String id, ApplicationGroups application) {
     if (application.hasPlacement()) {
       throw RequestFailedException.refused(
@@ -71,8 +74,8 @@ public final class MemberChanges {
           "the journal's partitions are placed automatically, so --learner cannot keep "
               + id
               + " from voting in them. If the node is a member, run raft remove first. Then let"
-                    + " it join with pekko-raft.node.learner = true and an empty data directory."
-                    + " To change only one of the other groups, give --group NAME");
+              + " it join with pekko-raft.node.learner = true and an empty data directory."
+              + " To change only one of the other groups, give --group NAME");
     }
   }
 
@@ -146,7 +149,10 @@ public final class MemberChanges {
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    /** Returns the groups to change: those in {@code awaited}, and those that the node has joined. If there are none, returns all groups. */
+    /**
+     * Returns the groups to change: those in {@code awaited}, and those that the node has joined.
+     * If there are none, returns all groups.
+     */
     private Map<String, Group> concerned(ApplicationGroups application, Set<String> awaited) {
       Map<String, Group> groups = application.toJoin();
       Map<String, Group> others = new LinkedHashMap<>(groups);

@@ -39,7 +39,8 @@ public final class StatusCommand extends GroupCommand {
 
   @Option(
       names = "--all",
-      description = "Show all members, sorted by id. Implied by --check, by --json, and by several --node"
+      description =
+          "Show all members, sorted by id. Implied by --check, by --json, and by several --node"
               + " addresses.")
   boolean all;
 

@@ -33,7 +33,10 @@ import picocli.CommandLine.Parameters;
 public final class WhyCommand extends GroupCommand {
   private static final int EVENTS_SHOWN = 20;
 
-  /** The timeout for the first answer. It lets the command end within three seconds, including JVM startup. */
+  /**
+   * The timeout for the first answer. It lets the command end within three seconds, including JVM
+   * startup.
+   */
   private static final Duration FIRST_ANSWER = Duration.ofMillis(1500);
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Ask this member instead.")

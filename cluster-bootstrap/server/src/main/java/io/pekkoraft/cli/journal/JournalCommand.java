@@ -71,7 +71,10 @@ public final class JournalCommand extends Subcommand {
   }
 
   abstract static class OfProjection extends JournalSubcommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name part of the ProjectionId.")
+    @Parameters(
+        index = "0",
+        paramLabel = "NAME",
+        description = "The name part of the ProjectionId.")
     String name = "";
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key part of the ProjectionId.")

@@ -149,7 +149,8 @@ final class JournalSession {
   }
 
   int erase(List<String> ids, boolean yes) throws IOException {
-    confirm("permanently delete all events, snapshots and states of " + String.join(", ", ids), yes);
+    confirm(
+        "permanently delete all events, snapshots and states of " + String.join(", ", ids), yes);
     Erasure erasure = console.during(() -> "erasing", () -> await(admin.erase(ids, timeout)));
     print(erasure.fields(), JournalLines.erasure(ids, erasure));
     return exitCode(erasure.isComplete() && erasure.unknownIds().isEmpty());

@@ -1,4 +1,7 @@
-/** The command {@code raft journal}. The journal's jar is optional and picocli inspects every command class, so the command classes must not refer to the journal's types. */
+/**
+ * The command {@code raft journal}. The journal's jar is optional and picocli inspects every
+ * command class, so the command classes must not refer to the journal's types.
+ */
 @InternalApi
 @NullMarked
 package io.pekkoraft.cli.journal;

@@ -51,7 +51,10 @@ public final class LogCommand extends Subcommand {
       description = "A data directory, one of its subdirectories, or a copy.")
   Path directory = Path.of("");
 
-  @Option(names = "--torn-tail", description = "Required with repair. A torn last write is the only damage that can be repaired.")
+  @Option(
+      names = "--torn-tail",
+      description =
+          "Required with repair. A torn last write is the only damage that can be repaired.")
   boolean tornTail;
 
   @Override

@@ -74,7 +74,7 @@ public final class RecoverCommand extends RebuildCommand {
       console.say(
           groups.isEmpty()
               ? "  the other nodes cannot rejoin with their current data directories: stop any"
-                    + " that are still running"
+                  + " that are still running"
               : "  all other groups keep their data and their members");
       if (!yes && !console.isConfirmed()) {
         return console.fail(

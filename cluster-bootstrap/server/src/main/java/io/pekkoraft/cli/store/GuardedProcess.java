@@ -11,7 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a program only as long as a lock is held. If this JVM receives a termination signal before {@link #close}, it terminates the program and its children. It then waits for all of them to exit, so that the lock is not released while they run. */
+/**
+ * Runs a program only as long as a lock is held. If this JVM receives a termination signal before
+ * {@link #close}, it terminates the program and its children. It then waits for all of them to
+ * exit, so that the lock is not released while they run.
+ */
 final class GuardedProcess implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 

@@ -143,7 +143,10 @@ record Keys(Store store, String map, Duration retryTimeout) {
         });
   }
 
-  /** Waits until the node has applied all confirmed writes, by making a linearizable read of an arbitrary key. */
+  /**
+   * Waits until the node has applied all confirmed writes, by making a linearizable read of an
+   * arbitrary key.
+   */
   private static void catchUp(NodeClient client) {
     try {
       client.send(client.request("/kv/-")).close();

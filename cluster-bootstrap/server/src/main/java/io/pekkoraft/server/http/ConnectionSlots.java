@@ -11,9 +11,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which connections are served when there are more than the limit. When a connection beyond the limit sends a request, it replaces the connection that has been idle the longest.
+ * Decides which connections are served when there are more than the limit. When a connection beyond
+ * the limit sends a request, it replaces the connection that has been idle the longest.
  *
- * <p>A connection is busy from the moment a request's headers are complete until the response ends. A client that sends its headers slowly therefore counts as idle and can be replaced. This makes a header timeout unnecessary, which a client on a slow link could exceed. Thread-safe.
+ * <p>A connection is busy from the moment a request's headers are complete until the response ends.
+ * A client that sends its headers slowly therefore counts as idle and can be replaced. This makes a
+ * header timeout unnecessary, which a client on a slow link could exceed. Thread-safe.
  */
 final class ConnectionSlots {
   /** The number of connections beyond the limit that are kept open to read their first request. */
@@ -30,7 +33,10 @@ final class ConnectionSlots {
     WATCH(4),
     LOCK_WAIT(8);
 
-    /** A request of this kind is refused unless {@code 1/freePart} of the slots remain available for short requests. */
+    /**
+     * A request of this kind is refused unless {@code 1/freePart} of the slots remain available for
+     * short requests.
+     */
     private final int freePart;
 
     LongRequest(int freePart) {

@@ -41,7 +41,10 @@ final class ConnectionTable {
 
   private static final Predicate<String> NO_TIME = Pattern.compile("0* ?[a-z]*").asMatchPredicate();
 
-  /** The size limit for all headers of a request, as in nginx. It is needed because headers stay in memory until the response is sent, and do not count against the memory budget. */
+  /**
+   * The size limit for all headers of a request, as in nginx. It is needed because headers stay in
+   * memory until the response is sent, and do not count against the memory budget.
+   */
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
   private final HttpApi api;

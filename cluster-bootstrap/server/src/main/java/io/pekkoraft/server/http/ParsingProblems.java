@@ -25,7 +25,7 @@ public final class ParsingProblems extends ParsingErrorHandler {
         status,
         ofTarget
             ? "non-ASCII characters and percent signs in a URL must be percent-encoded, such as"
-                  + " %C3%BC for \u00FC"
+                + " %C3%BC for \u00FC"
             : error.summary());
   }
 }

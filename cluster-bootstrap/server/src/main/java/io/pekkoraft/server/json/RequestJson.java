@@ -105,7 +105,8 @@ public final class RequestJson {
     } catch (StreamConstraintsException wrong) {
       throw new IllegalArgumentException("a name or a number in the JSON is too long", wrong);
     } catch (JsonProcessingException wrong) {
-      throw new IllegalArgumentException("expected a JSON object: " + wrong.getOriginalMessage(), wrong);
+      throw new IllegalArgumentException(
+          "expected a JSON object: " + wrong.getOriginalMessage(), wrong);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }

@@ -231,7 +231,9 @@ public final class KeyValueStore implements StateMachine {
     byte version = in.readByte();
     if (version != SNAPSHOT_VERSION) {
       throw new IOException(
-          "the key-value snapshot has version " + version + ", but this build reads only version 1");
+          "the key-value snapshot has version "
+              + version
+              + ", but this build reads only version 1");
     }
     View restored = new View(view.generation + 1, false);
     restored.appliedIndex = in.readLong();

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 
 /**
- * A command that deletes keys with a prefix, in key order. It deletes only a limited number, so that it is applied quickly. Its result says whether such keys remain. Needs version 3 of {@link ServerState}.
+ * A command that deletes keys with a prefix, in key order. It deletes only a limited number, so
+ * that it is applied quickly. Its result says whether such keys remain. Needs version 3 of {@link
+ * ServerState}.
  *
  * @param ofMaps whether the keys are those of the structures, and not those of {@code /kv}
  * @param prefix may be empty; for a map it begins with the map's name and a slash

@@ -19,7 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's state machine, which combines a key-value store and the structures (maps, counters and locks). If no structure has been used, a snapshot contains only the store's snapshot. Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
+ * The server's state machine, which combines a key-value store and the structures (maps, counters
+ * and locks). If no structure has been used, a snapshot contains only the store's snapshot.
+ * Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
  */
 public final class ServerState implements StateMachine, SessionUsage {
   /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
@@ -31,7 +33,10 @@ public final class ServerState implements StateMachine, SessionUsage {
   /** The heap overhead of one item of a decoded answer. */
   private static final int ITEM_BYTES = 100;
 
-  /** The maximum size of a page of map entries. It is small because each page needs one contiguous array. */
+  /**
+   * The maximum size of a page of map entries. It is small because each page needs one contiguous
+   * array.
+   */
   private static final int HTTP_PAGE_BYTES = 1 << 20;
 
   private static final byte[] NO_BYTES = {};
@@ -88,7 +93,10 @@ public final class ServerState implements StateMachine, SessionUsage {
     return version >= DELETES_MANY_VERSION;
   }
 
-  /** Returns the newest version of this state machine. Version 2 switches {@link Structures} to its own version 2. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}. */
+  /**
+   * Returns the newest version of this state machine. Version 2 switches {@link Structures} to its
+   * own version 2. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}.
+   */
   @Override
   public int newestVersion() {
     return DELETES_MANY_VERSION;

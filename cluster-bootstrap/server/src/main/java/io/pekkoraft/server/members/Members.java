@@ -107,13 +107,20 @@ public final class Members {
 
   // --- membership changes
 
-  /** Changes the members. A request with {@code id} makes that member a voter. With {@code votes: false}, it makes the member a learner, even if the member has not joined yet. A request with {@code members} replaces the whole list, provided that the current list equals {@code expected}. */
+  /**
+   * Changes the members. A request with {@code id} makes that member a voter. With {@code votes:
+   * false}, it makes the member a learner, even if the member has not joined yet. A request with
+   * {@code members} replaces the whole list, provided that the current list equals {@code
+   * expected}.
+   */
   public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
     return change(
         present -> {
           if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
             throw new RefusedException(
-                Cause.OTHER_MEMBERS, "the current members differ from the expected ones, and are: " + present.describe());
+                Cause.OTHER_MEMBERS,
+                "the current members differ from the expected ones, and are: "
+                    + present.describe());
           }
           return wanted(present, asked);
         });

@@ -158,7 +158,8 @@ class HttpApiTest {
 
   @Test
   void an_unknown_consistency_is_refused_with_the_list_of_valid_values() {
-    String all = "linearizable, lease, local, at-most:TIME (such as 500ms or 2s), or not-before:INDEX";
+    String all =
+        "linearizable, lease, local, at-most:TIME (such as 500ms or 2s), or not-before:INDEX";
     for (String wrong : List.of("strong", "", "at-most:1h", "not-before:-1")) {
       assertAnswer(get("/kv/a?consistency=" + wrong), 400, all);
     }

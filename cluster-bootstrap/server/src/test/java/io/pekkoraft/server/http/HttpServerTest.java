@@ -223,8 +223,7 @@ class HttpServerTest {
   }
 
   @Test
-  void the_error_for_an_oversized_body_names_the_limit_and_its_setting()
-      throws IOException {
+  void the_error_for_an_oversized_body_names_the_limit_and_its_setting() throws IOException {
     for (int bytes : List.of(1001, 9 << 20, 20 << 20)) {
       String answer = ask("PUT /kv/k", "v".repeat(bytes));
       assertRefused(answer, 413);
@@ -292,7 +291,10 @@ class HttpServerTest {
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
   }
 
-  /** The accept backlog must hold all these clients. If it overflowed, a client would spend seconds retrying. */
+  /**
+   * The accept backlog must hold all these clients. If it overflowed, a client would spend seconds
+   * retrying.
+   */
   @Test
   void all_clients_of_a_dead_node_can_connect_to_another_node_at_once() throws IOException {
     List<Socket> clients = new ArrayList<>();
@@ -305,8 +307,7 @@ class HttpServerTest {
   }
 
   @Test
-  void only_probes_are_answered_when_all_connections_are_busy()
-      throws IOException {
+  void only_probes_are_answered_when_all_connections_are_busy() throws IOException {
     List<Socket> clients = new ArrayList<>();
     ActorSystem<Void> small = withLimit(2);
     try {

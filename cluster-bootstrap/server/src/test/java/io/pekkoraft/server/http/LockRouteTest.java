@@ -40,7 +40,10 @@ class LockRouteTest {
         .replaceFirst("(?s).*\"token\":([0-9]+).*", "$1");
   }
 
-  /** The node must not propose a command that leaves the queue. Such a command could arrive late and revoke a later grant to the same owner. */
+  /**
+   * The node must not propose a command that leaves the queue. Such a command could arrive late and
+   * revoke a later grant to the same owner.
+   */
   @Test
   void a_queued_request_expires_without_a_further_command() {
     acquire("ann");
@@ -167,7 +170,10 @@ class LockRouteTest {
     curl.type(release + "  # 204");
   }
 
-  /** Waits for the wall clock to advance. If commands contained a timestamp, a retry would then differ from the first attempt. */
+  /**
+   * Waits for the wall clock to advance. If commands contained a timestamp, a retry would then
+   * differ from the first attempt.
+   */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
     Waiting.await("the next millisecond").until(() -> System.currentTimeMillis() != now);

@@ -54,9 +54,11 @@ class StructuresRouteTest {
 
   @Test
   void an_invalid_request_is_refused_with_a_description_of_the_valid_form() {
-    curl("curl -X PUT --data-binary 1 '/map/m/a?tll=3s'  # PUT has no parameter 'tll' here; it"
+    curl(
+        "curl -X PUT --data-binary 1 '/map/m/a?tll=3s'  # PUT has no parameter 'tll' here; it"
             + " accepts");
-    curl("curl -X PUT --data-binary 1 '/map/m/a?ttl=3h'  # a duration must look like 500ms, 30s or"
+    curl(
+        "curl -X PUT --data-binary 1 '/map/m/a?ttl=3h'  # a duration must look like 500ms, 30s or"
             + " 5m");
     curl("curl -d '{\"puts\":[]}' /map/m  # may have only the fields");
     curl("curl -d 'x' /map/m  # expected a JSON object");
@@ -81,7 +83,8 @@ class StructuresRouteTest {
   void an_empty_parameter_is_not_treated_as_absent() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 2 '/map/m/a?if='  # ?if= takes a number");
-    curl("curl -X PUT --data-binary 2 '/map/m/a?ttl='  # a duration must look like 500ms, 30s or"
+    curl(
+        "curl -X PUT --data-binary 2 '/map/m/a?ttl='  # a duration must look like 500ms, 30s or"
             + " 5m");
     curl("curl -X PUT --data-binary 2 '/map/m/a?ttl=0s'  # must be more than 0");
     curl("curl '/watch/m?after='  # ?after= takes a number");

@@ -60,7 +60,10 @@ class DataDirectoryTest {
     }
   }
 
-  /** Otherwise, on case-insensitive storage, the new group would find the old group's files, and the pending deletion would later remove the new files. */
+  /**
+   * Otherwise, on case-insensitive storage, the new group would find the old group's files, and the
+   * pending deletion would later remove the new files.
+   */
   @Test
   void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case() throws IOException {
     Path path = temporary.resolve("data");
@@ -75,7 +78,10 @@ class DataDirectoryTest {
     }
   }
 
-  /** If the name were accepted, the new group would use the other group's snapshots, or overwrite its deletion marker. */
+  /**
+   * If the name were accepted, the new group would use the other group's snapshots, or overwrite
+   * its deletion marker.
+   */
   @Test
   void group_names_that_differ_only_in_case_are_rejected_on_a_case_insensitive_disk()
       throws IOException {

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how node "a" gives up its node lease in the last phases of a coordinated shutdown. The real Raft and downing actors run on virtual time. */
+/**
+ * Tests how node "a" gives up its node lease in the last phases of a coordinated shutdown. The real
+ * Raft and downing actors run on virtual time.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ResignationTest {
@@ -55,7 +58,10 @@ class ResignationTest {
     cluster.close();
   }
 
-  /** Runs the last shutdown phases. The node is isolated before it exits, so that the others cannot detect the exit from its closed port. */
+  /**
+   * Runs the last shutdown phases. The node is isolated before it exits, so that the others cannot
+   * detect the exit from its closed port.
+   */
   private void leave() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(cluster.system("a"));
     shutdown.addTask(
@@ -110,8 +116,7 @@ class ResignationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_busy_node_advises_longer_shutdown_timeouts_except_in_a_full_shutdown(
-      boolean isPrepared) {
+  void a_busy_node_advises_longer_shutdown_timeouts_except_in_a_full_shutdown(boolean isPrepared) {
     DowningStatus status = DowningStatus.of(cluster.system("a"));
     if (isPrepared) {
       leaver.prepareForFullShutdown();

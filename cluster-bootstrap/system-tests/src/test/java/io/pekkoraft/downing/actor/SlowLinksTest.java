@@ -26,7 +26,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests downing on slow but lossless links, with the real Raft and downing actors and default timeouts. */
+/**
+ * Tests downing on slow but lossless links, with the real Raft and downing actors and default
+ * timeouts.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SlowLinksTest {

@@ -36,7 +36,10 @@ class JournalWithDowningIT {
   private static final int SHARDS = 6;
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
 
-  /** The limit of pending writes per entity and node. Without it, a slow machine never clears the backlog that builds up during a fault. */
+  /**
+   * The limit of pending writes per entity and node. Without it, a slow machine never clears the
+   * backlog that builds up during a fault.
+   */
   private static final int OPEN_WRITES = 4;
 
   private interface Fault {
@@ -112,7 +115,10 @@ class JournalWithDowningIT {
     awaitAllServe();
   }
 
-  /** Restarts exited nodes. Then waits until each node reaches all entities and hosts an entity that confirms writes. */
+  /**
+   * Restarts exited nodes. Then waits until each node reaches all entities and hosts an entity that
+   * confirms writes.
+   */
   private void awaitAllServe() throws IOException, InterruptedException {
     cluster.settle();
     int size = cluster.ledger.size();
@@ -134,7 +140,10 @@ class JournalWithDowningIT {
     assertThat(cluster.running()).as("until %s; the logs are in %s", what, logs).containsAll(nodes);
   }
 
-  /** Asserts that no two instances of an entity overlapped, and that each new instance recovered all confirmed events. */
+  /**
+   * Asserts that no two instances of an entity overlapped, and that each new instance recovered all
+   * confirmed events.
+   */
   private void checkInstances() {
     assertThat(cluster.history.violationsOnAnyMachine()).as("the logs are in %s", logs).isEmpty();
   }

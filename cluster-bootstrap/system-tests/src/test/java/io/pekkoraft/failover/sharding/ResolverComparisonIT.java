@@ -119,7 +119,12 @@ class ResolverComparisonIT {
     return Objects.requireNonNull(losses.get(loss));
   }
 
-  /** Returns how far our loss may exceed the resolver's. Waits may be {@link #TOLERANCE} longer. Repeated events and lost messages may exceed it by the number processed in that time, but only if the resolver had such losses too. Lost messages are also tolerated if the resolver lost an entity, because Pekko can drop messages whenever an entity moves. */
+  /**
+   * Returns how far our loss may exceed the resolver's. Waits may be {@link #TOLERANCE} longer.
+   * Repeated events and lost messages may exceed it by the number processed in that time, but only
+   * if the resolver had such losses too. Lost messages are also tolerated if the resolver lost an
+   * entity, because Pekko can drop messages whenever an entity moves.
+   */
   private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
     long millis = TOLERANCE.toMillis();
     return switch (loss) {

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 
-  /** Fault durations. They are close to the shortened timeouts after which a node stops its entities, a node is expelled, or a partial partition is resolved. */
+  /**
+   * Fault durations. They are close to the shortened timeouts after which a node stops its
+   * entities, a node is expelled, or a partial partition is resolved.
+   */
   private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
 
   private final List<String> ids = ShardedCluster.ids(NODES);
@@ -116,7 +119,10 @@ class ShardingTortureIT {
     assertThat(cluster.history.confirmedEvents()).isPositive();
   }
 
-  /** The nodes that are not frozen make up at least half of the Cluster, and include the node with the lowest address. */
+  /**
+   * The nodes that are not frozen make up at least half of the Cluster, and include the node with
+   * the lowest address.
+   */
   @Test
   @SuppressWarnings("try") // the resource is the fault
   void no_process_exits_when_a_majority_of_voters_freezes_for_a_minute() throws Exception {

@@ -28,7 +28,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two processes compete for the same locks. The owner is frozen until its locks have expired and moved to the other process. The old owner then resumes writing, and its fencing token must be refused. Each moved lock counts as one round, and {@code -Draft.locks.rounds=N} sets the number of rounds. */
+/**
+ * Two processes compete for the same locks. The owner is frozen until its locks have expired and
+ * moved to the other process. The old owner then resumes writing, and its fencing token must be
+ * refused. Each moved lock counts as one round, and {@code -Draft.locks.rounds=N} sets the number
+ * of rounds.
+ */
 @Tag("extended")
 @Tag("downing")
 class FrozenOwnerIT {

@@ -14,13 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a singleton answers soon after a long network partition heals. {@code -Draft.cut.seconds} sets its duration. Needs root, for network namespaces. */
+/**
+ * Checks that a singleton answers soon after a long network partition heals. {@code
+ * -Draft.cut.seconds} sets its duration. Needs root, for network namespaces.
+ */
 @Tag("extended")
 @Tag("downing")
 class HealedCutIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** The duration of the partition. TCP retransmits at about 53 s and 106 s, so after the default of 60 s, waiting for TCP would fail the test. */
+  /**
+   * The duration of the partition. TCP retransmits at about 53 s and 106 s, so after the default of
+   * 60 s, waiting for TCP would fail the test.
+   */
   private static final Duration CUT = Duration.ofSeconds(Long.getLong("raft.cut.seconds", 60));
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

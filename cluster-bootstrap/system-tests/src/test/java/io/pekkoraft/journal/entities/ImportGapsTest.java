@@ -78,8 +78,7 @@ class ImportGapsTest {
   }
 
   @Test
-  void an_old_offset_is_rejected_even_if_the_import_began_right_after_startup()
-      throws Exception {
+  void an_old_offset_is_rejected_even_if_the_import_began_right_after_startup() throws Exception {
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     systems.kill("a");
     Files.move(systems.data("a"), directory.resolve("earlier"));

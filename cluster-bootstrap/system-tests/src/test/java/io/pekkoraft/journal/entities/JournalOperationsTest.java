@@ -138,7 +138,10 @@ class JournalOperationsTest {
     }
   }
 
-  /** Starts the entity, and retries once. The first attempt may fail if the client only then learns that the journal was recovered or restored. */
+  /**
+   * Starts the entity, and retries once. The first attempt may fail if the client only then learns
+   * that the journal was recovered or restored.
+   */
   private static Diary recovered(ActorSystem<?> client) {
     Diary first = new Diary(client, "1");
     CompletableFuture<String> text = first.read();

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests nodes that restart after losing their data directories. Each node is a process that stores the journal in RocksDB. */
+/**
+ * Tests nodes that restart after losing their data directories. Each node is a process that stores
+ * the journal in RocksDB.
+ */
 @Tag("extended")
 @Tag("journal")
 class LostDisksIT {
@@ -124,8 +127,7 @@ class LostDisksIT {
   }
 
   @Test
-  void the_tool_fetches_verifies_and_restores_backups_and_repairs_a_partition()
-      throws Exception {
+  void the_tool_fetches_verifies_and_restores_backups_and_repairs_a_partition() throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     String four = "pekko-raft { journal.partitions = 4, coordination.start = at-once }\n";
     String partition =

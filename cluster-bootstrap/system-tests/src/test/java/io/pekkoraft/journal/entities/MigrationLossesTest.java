@@ -89,8 +89,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void a_failed_command_reports_its_reason_and_exit_code_even_with_exit_jvm_on()
-      throws Exception {
+  void a_failed_command_reports_its_reason_and_exit_code_even_with_exit_jvm_on() throws Exception {
     String exits =
         """
         pekko.coordinated-shutdown {
@@ -126,8 +125,7 @@ class MigrationLossesTest {
   }
 
   @Test
-  void unlock_succeeds_if_an_import_was_killed_before_its_first_write()
-      throws Exception {
+  void unlock_succeeds_if_an_import_was_killed_before_its_first_write() throws Exception {
     ActorSystem<?> system = start("");
     try (JournalClients killed = JournalGroup.of(system).separateClients()) {
       await(killed.all().get(0).migrate(new ChangeLock(0, Mode.IMPORT, "other")));
@@ -198,8 +196,8 @@ class MigrationLossesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void timestamps_are_taken_from_the_read_journal_or_reported_as_lost(
-      boolean hasQuery) throws Exception {
+  void timestamps_are_taken_from_the_read_journal_or_reported_as_lost(boolean hasQuery)
+      throws Exception {
     ActorSystem<?> system =
         start(THROUGH_PEKKO + "jdbc-journal.class = \"" + Timeless.class.getName() + "\"");
     database.addEvents(2, "'Diary|1'", "n", "'.'");

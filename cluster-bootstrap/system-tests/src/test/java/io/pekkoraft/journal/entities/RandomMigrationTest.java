@@ -34,7 +34,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Imports a {@link RandomJdbcHistory}, empties the tables, and exports the data back into them. The import and the export are each interrupted at random points and retried. {@code -Draft.migration.seeds=N} and {@code -Draft.seed.first=S} choose the seeds. */
+/**
+ * Imports a {@link RandomJdbcHistory}, empties the tables, and exports the data back into them. The
+ * import and the export are each interrupted at random points and retried. {@code
+ * -Draft.migration.seeds=N} and {@code -Draft.seed.first=S} choose the seeds.
+ */
 @Tag("sweep")
 class RandomMigrationTest {
   private static final int SEEDS = Integer.getInteger("raft.migration.seeds", 3);
@@ -43,7 +47,10 @@ class RandomMigrationTest {
   /** A small limit, so that an import takes many commands and some snapshots have several parts. */
   private static final int COMMAND_BYTES = 64 << 10;
 
-  /** The minimum number of progress reports in a migration: three steps for each of three kinds of data. */
+  /**
+   * The minimum number of progress reports in a migration: three steps for each of three kinds of
+   * data.
+   */
   private static final int LEAST_REPORTS = 9;
 
   private static final List<String> CONTENT =
@@ -133,7 +140,10 @@ class RandomMigrationTest {
       assertLocked();
     }
 
-    /** Runs and interrupts the action twice. The first interruption comes after the first write, because an import that has written nothing would unlock the journal. */
+    /**
+     * Runs and interrupts the action twice. The first interruption comes after the first write,
+     * because an import that has written nothing would unlock the journal.
+     */
     private void interruptTwice(Consumer<JournalMigration> action) {
       for (int latest : List.of(3, LEAST_REPORTS)) {
         AtomicInteger left =
@@ -165,7 +175,10 @@ class RandomMigrationTest {
           .hasMessageContaining("locked");
     }
 
-    /** Asserts that a query from a random offset returns the same results from the journal as from the database. */
+    /**
+     * Asserts that a query from a random offset returns the same results from the journal as from
+     * the database.
+     */
     private void assertOffsetsAreKept() throws Exception {
       @SuppressWarnings("unchecked")
       DurableStateStoreQuery<String> states =
@@ -203,7 +216,10 @@ class RandomMigrationTest {
       assertThat(await(query.runWith(Sink.seq(), system))).isEqualTo(database.sql(sql));
     }
 
-    /** Checks each entity's highest sequence number. For some entities, deletes the same events from the journal and the database. */
+    /**
+     * Checks each entity's highest sequence number. For some entities, deletes the same events from
+     * the journal and the database.
+     */
     private void deleteSomeEvents() throws Exception {
       for (Map.Entry<String, Long> entity : history.highest().entrySet()) {
         String id = entity.getKey();

@@ -145,7 +145,10 @@ class SameAsJdbcTest {
       };
     }
 
-    /** Returns the ids that still have events. The others are omitted, because the replicated journal lists them and JDBC does not. */
+    /**
+     * Returns the ids that still have events. The others are omitted, because the replicated
+     * journal lists them and JDBC does not.
+     */
     private List<String> idsWithEvents() throws Exception {
       var byId = (CurrentEventsByPersistenceIdQuery) queries;
       return await(

@@ -24,7 +24,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that HTTP requests still get the responses that earlier releases gave. Each line of a release's {@code requests.txt} has a request, then {@code #}, then the status, headers and JSON fields of the response. Responses may gain headers and fields. */
+/**
+ * Checks that HTTP requests still get the responses that earlier releases gave. Each line of a
+ * release's {@code requests.txt} has a request, then {@code #}, then the status, headers and JSON
+ * fields of the response. Responses may gain headers and fields.
+ */
 class OfferedRoutesTest {
   private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
 

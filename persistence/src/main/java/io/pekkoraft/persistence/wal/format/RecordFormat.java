@@ -23,14 +23,18 @@ public final class RecordFormat {
   public static final int CATALOGUE = 4;
 
   /**
-   * Names a live segment, whose number is in the sequence number field. Every segment starts with one such record per live segment.
+   * Names a live segment, whose number is in the sequence number field. Every segment starts with
+   * one such record per live segment.
    */
   public static final int LIVE_SEGMENT = 5;
 
   /** Announces the deletion of a segment. The sequence number field holds its number. */
   public static final int DROPPED_SEGMENT = 6;
 
-  /** Events of the id may be lost. The record's range of sequence numbers is obsolete, and always spans all events. */
+  /**
+   * Events of the id may be lost. The record's range of sequence numbers is obsolete, and always
+   * spans all events.
+   */
   public static final int LOST = 7;
 
   /** The id is new, and so has lost nothing. Ignored unless the sequence number is 0. */

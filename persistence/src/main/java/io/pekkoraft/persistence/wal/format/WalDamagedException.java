@@ -1,7 +1,8 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * Thrown if flushed data is corrupt or missing. Unlike a torn write, such damage may affect acknowledged events, so it is never repaired by truncating the log.
+ * Thrown if flushed data is corrupt or missing. Unlike a torn write, such damage may affect
+ * acknowledged events, so it is never repaired by truncating the log.
  */
 public final class WalDamagedException extends WalException {
   private static final long serialVersionUID = 1L;

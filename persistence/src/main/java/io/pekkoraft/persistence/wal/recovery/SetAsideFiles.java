@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Files that were taken out of a log and are kept for inspection. A directory that holds only such files counts as a log that has lost all its events.
+ * Files that were taken out of a log and are kept for inspection. A directory that holds only such
+ * files counts as a log that has lost all its events.
  */
 public final class SetAsideFiles {
   /** Limits the number of old logs, so that repeated damage does not fill the disk. */

@@ -21,13 +21,18 @@ import org.slf4j.LoggerFactory;
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
 
-  /** The number of files kept for recycling. Simultaneous deletions can free two segments at once. */
+  /**
+   * The number of files kept for recycling. Simultaneous deletions can free two segments at once.
+   */
   private static final int MAX_SPARES = 2;
 
   private final WalSettings settings;
   private final Storage storage;
 
-  /** The maximum number of cached stamp tables. Each takes half a MiB, and only a few segments will be recycled soon. */
+  /**
+   * The maximum number of cached stamp tables. Each takes half a MiB, and only a few segments will
+   * be recycled soon.
+   */
   private static final int MAX_CACHED_STAMPS = 4;
 
   /** The files that are waiting to be recycled. */

@@ -110,7 +110,8 @@ final class WalLog implements AutoCloseable {
 
   /**
    * Returns the size that the next segment needs for its opening batch and a batch of {@code
-   * length} bytes. If the two batches exceed half of the usual size, the segment is enlarged by their length, so that it is not full immediately.
+   * length} bytes. If the two batches exceed half of the usual size, the segment is enlarged by
+   * their length, so that it is not full immediately.
    */
   int nextSegmentSize(int length, int usual) {
     composeCatalogue(segment + 1);

@@ -33,7 +33,10 @@ public record WalSettings(
     long freeSpaceReserve) {
   private static final String SECTION = "pekko-raft.persistence.journal";
 
-  /** The lowest accepted rate. At this rate, the pause after copying the largest possible event already lasts days. */
+  /**
+   * The lowest accepted rate. At this rate, the pause after copying the largest possible event
+   * already lasts days.
+   */
   private static final long MIN_REWRITE_BYTES_PER_SECOND = 1000;
 
   public WalSettings {

@@ -181,7 +181,9 @@ public final class WalStore implements AutoCloseable {
   /**
    * Replaces all files that can hold the bytes of events which were deleted before this call.
    *
-   * @return a future with the names of the files that were set aside after damage. Those files are not erased. The caller can cancel the scrub by completing the future. The future never completes if the store fails or the disk stays full
+   * @return a future with the names of the files that were set aside after damage. Those files are
+   *     not erased. The caller can cancel the scrub by completing the future. The future never
+   *     completes if the store fails or the disk stays full
    */
   public CompletableFuture<List<String>> scrub() {
     CompletableFuture<List<String>> result = new CompletableFuture<>();

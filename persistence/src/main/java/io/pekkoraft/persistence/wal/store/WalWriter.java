@@ -76,7 +76,8 @@ final class WalWriter {
   }
 
   /**
-   * Queues an operation, which completes on the writer's executor. If the executor has shut down, the operation fails at once.
+   * Queues an operation, which completes on the writer's executor. If the executor has shut down,
+   * the operation fails at once.
    */
   void submit(WalOperation operation) {
     backlog.added(operation.bytes());
@@ -190,7 +191,8 @@ final class WalWriter {
   }
 
   /**
-   * Returns whether the operation must be rejected for lack of space. While no next segment can be prepared, the end of the current segment is reserved for deletions.
+   * Returns whether the operation must be rejected for lack of space. While no next segment can be
+   * prepared, the end of the current segment is reserved for deletions.
    */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
@@ -280,7 +282,9 @@ final class WalWriter {
   }
 
   /**
-   * Rejects the batch's writes and copies, and keeps its other operations, such as deletions, for another attempt. If the batch has no writes or copies, all its operations are rejected. The log is unchanged.
+   * Rejects the batch's writes and copies, and keeps its other operations, such as deletions, for
+   * another attempt. If the batch has no writes or copies, all its operations are rejected. The log
+   * is unchanged.
    */
   private void refuse(Exception cause) {
     if (!refusing) {
@@ -399,7 +403,8 @@ final class WalWriter {
   }
 
   /**
-   * Returns the exception for a closed store. An earlier failure becomes its cause, so that members can still recognize damage.
+   * Returns the exception for a closed store. An earlier failure becomes its cause, so that members
+   * can still recognize damage.
    */
   WalClosedException closedException() {
     return new WalClosedException(storage.describe(), failure);

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Timeout;
 class MutatedLogTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
-  /** The number of warm-up reads. They are not measured, so that class loading does not count as allocation. */
+  /**
+   * The number of warm-up reads. They are not measured, so that class loading does not count as
+   * allocation.
+   */
   private static final int WARM_UP = 500;
 
   /** The allowance for fixed allocations, such as names, the index, messages and stack traces. */

@@ -28,7 +28,10 @@ class WalAllocationTest {
   /** The maximum number of batches, which gives the JIT compiler time to optimize. */
   private static final int BATCHES = 1000;
 
-  /** An allocation target of less than one object per event. The test ends early when it reaches the target. */
+  /**
+   * An allocation target of less than one object per event. The test ends early when it reaches the
+   * target.
+   */
   private static final long GOAL = 16L * EVENTS;
 
   /**

@@ -155,7 +155,10 @@ class WalDamageTest {
     }
   }
 
-  /** A segment that counted as unused would be deleted, as a leftover of an interrupted log creation. */
+  /**
+   * A segment that counted as unused would be deleted, as a leftover of an interrupted log
+   * creation.
+   */
   @Test
   void a_used_segment_is_kept_even_if_its_start_is_zeroed_and_the_store_file_is_missing() {
     Map<String, byte[]> files = new HashMap<>(someLog(true));

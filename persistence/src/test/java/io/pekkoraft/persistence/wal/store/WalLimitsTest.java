@@ -78,7 +78,8 @@ class WalLimitsTest {
   }
 
   /**
-   * A single write fills the queue here. If a rejected write still counted towards the limit, it would block all later writes.
+   * A single write fills the queue here. If a rejected write still counted towards the limit, it
+   * would block all later writes.
    */
   @Test
   void rejected_writes_no_longer_count_towards_the_queue_limit() {

@@ -124,7 +124,8 @@ class WalLostTest {
   }
 
   /**
-   * The truncated segment has no readable batch, so the log continues from the end of the previous segment.
+   * The truncated segment has no readable batch, so the log continues from the end of the previous
+   * segment.
    */
   @Test
   void a_newest_segment_truncated_in_its_first_batch_is_salvaged_only_once() {

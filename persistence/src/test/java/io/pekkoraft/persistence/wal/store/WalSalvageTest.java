@@ -29,7 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WalSalvageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
-  /** Stands for all ids that the log does not know. Such an id may have had all its events in the damaged part. */
+  /**
+   * Stands for all ids that the log does not know. Such an id may have had all its events in the
+   * damaged part.
+   */
   private static final String UNKNOWN_IDS = "";
 
   private static byte[] segment(Map<String, byte[]> files) {

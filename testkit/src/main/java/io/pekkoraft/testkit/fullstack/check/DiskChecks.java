@@ -229,7 +229,10 @@ public final class DiskChecks {
     return holders;
   }
 
-  /** Like {@link #committed(Machine, long)}. If the leader already has an entry at this index on its disk, also checks that it is the committed entry. */
+  /**
+   * Like {@link #committed(Machine, long)}. If the leader already has an entry at this index on its
+   * disk, also checks that it is the committed entry.
+   */
   public void committedByLeader(Machine leader, long index) {
     if (index <= committedByLeader.getOrDefault(leader.name(), 0L)) {
       return;

@@ -83,7 +83,10 @@ public final class MessageChecks {
     }
   }
 
-  /** Checks that the acknowledged offset of a snapshot transfer never decreases. A corrupt part would restart the transfer, but this simulator never corrupts parts. */
+  /**
+   * Checks that the acknowledged offset of a snapshot transfer never decreases. A corrupt part
+   * would restart the transfer, but this simulator never corrupts parts.
+   */
   private void stored(Flight flight, InstallSnapshotReply reply, Transfer snapshot) {
     Long before = offsets.put(snapshot, reply.nextOffset());
     if (before != null && reply.nextOffset() < before) {

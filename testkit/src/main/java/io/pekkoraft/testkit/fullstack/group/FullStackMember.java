@@ -149,7 +149,10 @@ public final class FullStackMember {
     return newest == null ? 0 : newest.lastIndex();
   }
 
-  /** Records that the member has sent a message. This proves that its log exists, so later starts must not create a new log. */
+  /**
+   * Records that the member has sent a message. This proves that its log exists, so later starts
+   * must not create a new log.
+   */
   public void speaks() {
     founded = true;
   }

@@ -1,5 +1,6 @@
 /**
- * The members of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}, and wrappers that report client requests and applied commands to the checks.
+ * The members of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}, and wrappers that
+ * report client requests and applied commands to the checks.
  */
 @InternalApi
 @NullMarked

@@ -18,7 +18,10 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  */
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
-  /** The dispatcher of Pekko's logging actors. Their tasks do not count as steps, so that the logging level cannot change a run. */
+  /**
+   * The dispatcher of Pekko's logging actors. Their tasks do not count as steps, so that the
+   * logging level cannot change a run.
+   */
   static final String LOG_DISPATCHER = "pekko.actor.simulated-log-dispatcher";
 
   private final MachineBoot boot = MachineBoot.current();
@@ -97,7 +100,8 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   /**
-   * The executor for Pekko's logging. It runs tasks even while the process hangs or is paused. A deferred task would later count as a step, so logging would change the run.
+   * The executor for Pekko's logging. It runs tasks even while the process hangs or is paused. A
+   * deferred task would later count as a step, so logging would change the run.
    */
   private static final class LogThread extends Pumped {
     LogThread(MachineBoot boot) {

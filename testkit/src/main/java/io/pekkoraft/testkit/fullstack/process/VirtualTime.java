@@ -52,7 +52,9 @@ public final class VirtualTime {
     this.random = random;
   }
 
-  /** Runs the given code. Whenever the code blocks on a Scala future, all ready tasks are run first. */
+  /**
+   * Runs the given code. Whenever the code blocks on a Scala future, all ready tasks are run first.
+   */
   public <T> T pumping(Supplier<T> code) {
     thread = Thread.currentThread();
     return BlockContext.withBlockContext(new Pumping(), code::get);

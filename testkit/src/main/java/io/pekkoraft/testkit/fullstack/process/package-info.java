@@ -1,5 +1,6 @@
 /**
- * Runs one simulated process on virtual time, by replacing the dispatchers, scheduler, remoting and file access of its actor system. Start with {@link
+ * Runs one simulated process on virtual time, by replacing the dispatchers, scheduler, remoting and
+ * file access of its actor system. Start with {@link
  * io.pekkoraft.testkit.fullstack.process.MachineBoot}.
  */
 @InternalApi

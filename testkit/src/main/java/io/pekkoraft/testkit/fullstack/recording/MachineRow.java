@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The data for one machine's lane (timeline) in a picture: its member, its pending requests and its singleton instances. */
+/**
+ * The data for one machine's lane (timeline) in a picture: its member, its pending requests and its
+ * singleton instances.
+ */
 final class MachineRow {
   /** A singleton's instance. */
   record Instance(String singleton, long token) {

@@ -26,9 +26,12 @@ import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the full-stack simulator for a picture, in which each machine has a lane. All activity on a machine at one instant is one step, except that each arriving message begins a new step. If an actor handles a message at a later instant, the handling is a separate step.
+ * Records a run of the full-stack simulator for a picture, in which each machine has a lane. All
+ * activity on a machine at one instant is one step, except that each arriving message begins a new
+ * step. If an actor handles a message at a later instant, the handling is a separate step.
  *
- * <p>A machine may run members of several groups, but its lane shows only the state of the group that started first. Other groups appear only in the text of the steps.
+ * <p>A machine may run members of several groups, but its lane shows only the state of the group
+ * that started first. Other groups appear only in the text of the steps.
  */
 public final class WorldRecorder extends RunRecorder implements WorldListener {
   private static final String OWN = "goes on: a timer, or something that has ended";

@@ -163,7 +163,9 @@ public record DurableLog(
     }
 
     /**
-     * Records a truncation, unless the batch also changes the term. Such a batch may combine appends from several leaders. It can therefore remove an entry and add the same entry again, which would look like a needless truncation.
+     * Records a truncation, unless the batch also changes the term. Such a batch may combine
+     * appends from several leaders. It can therefore remove an entry and add the same entry again,
+     * which would look like a needless truncation.
      */
     private void noteTruncation(LogBatch batch) {
       LogEntry old = entries.get(batch.truncateFrom());
@@ -223,7 +225,10 @@ public record DurableLog(
       }
     }
 
-    /** Reads the index and hash that {@link CheckedStateMachine} writes into a snapshot. They come after the session data, if there is any. */
+    /**
+     * Reads the index and hash that {@link CheckedStateMachine} writes into a snapshot. They come
+     * after the session data, if there is any.
+     */
     private static StateMark mark(Storage snapshots, String name) throws IOException {
       try (StorageFile file = snapshots.openForReading(name)) {
         byte[] bytes = new byte[(int) file.size()];

@@ -82,7 +82,8 @@ public final class MembersRoute {
       }
       String to = parameters.get("to");
       return parameters.size() > 1 || to == null || to.isEmpty()
-          ? malformed("use /transfer?to=ID, or /transfer without parameters to let the leader choose its"
+          ? malformed(
+              "use /transfer?to=ID, or /transfer without parameters to let the leader choose its"
                   + " successor")
           : members.transfer(to);
     }

@@ -43,7 +43,9 @@ public final class SkipRoute {
     } catch (NumberFormatException malformed) {
       return now(
           Problem.malformed(
-              "name the command to skip: " + PATH + "?index=INDEX&hash=HASH, with the index and the hash from GET /status"));
+              "name the command to skip: "
+                  + PATH
+                  + "?index=INDEX&hash=HASH, with the index and the hash from GET /status"));
     }
     return group
         .skip(index, hash, timeout)

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of {@code GET /status}.
  *
- * <p>This mapping is not shared with the status page or {@code raft status --json}. Their JSON has other field names and nesting, and scripts rely on each format.
+ * <p>This mapping is not shared with the status page or {@code raft status --json}. Their JSON has
+ * other field names and nesting, and scripts rely on each format.
  */
 final class StatusJson {
   private StatusJson() {}

@@ -205,7 +205,7 @@ public final class KeyWrites {
         ? limit
         : limit
             + " here; raise pekko-raft.node.max-value-bytes and pekko-raft.max-command-bytes on"
-                  + " all members to allow up to "
+            + " all members to allow up to "
             + KeyValueCommand.MAX_VALUE_BYTES;
   }
 

@@ -32,7 +32,9 @@ final class ManyWrites {
   /** The maximum number of pending commands per request, which leaves room for other requests. */
   private static final int IN_FLIGHT = 8;
 
-  /** The size limit of a batch. Larger batches are no cheaper per write, and delay other requests. */
+  /**
+   * The size limit of a batch. Larger batches are no cheaper per write, and delay other requests.
+   */
   private static final int MAX_BATCH_BYTES = 60 << 10;
 
   /** The size of the key's and the value's length fields in {@link Puts}. */

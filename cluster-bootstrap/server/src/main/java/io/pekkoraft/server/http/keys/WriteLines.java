@@ -26,7 +26,10 @@ public final class WriteLines {
   private static final String BASE64 = "base64";
   private static final String DELETE = "delete";
 
-  /** The limit on JSON values per line. It is higher than a valid line needs, so that an extra field causes the more helpful error about the expected format. */
+  /**
+   * The limit on JSON values per line. It is higher than a valid line needs, so that an extra field
+   * causes the more helpful error about the expected format.
+   */
   private static final int MAX_VALUES = 32;
 
   /** The heap overhead of one parsed line. */

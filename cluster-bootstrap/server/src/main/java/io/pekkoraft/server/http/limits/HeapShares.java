@@ -10,7 +10,10 @@ import io.pekkoraft.message.KeyRoom;
 public record HeapShares(long heapBytes) {
   private static final long MIB = 1 << 20;
 
-  /** The memory that the store can never use. It covers an idle node, the change history for watches, and the minimum needs of the log and of HTTP. */
+  /**
+   * The memory that the store can never use. It covers an idle node, the change history for
+   * watches, and the minimum needs of the log and of HTTP.
+   */
   private static final long FIXED_BYTES = 80 * MIB;
 
   /** Chosen so that a heap of 512 MiB retains 32 MiB of log, which is the library's default. */

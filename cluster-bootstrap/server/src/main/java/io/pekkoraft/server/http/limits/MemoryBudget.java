@@ -10,9 +10,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that all requests and responses in transit share. A request reserves memory in a {@link Lease} before it allocates. If there is no room, slow clients are dropped. If that does not free enough, the request is refused.
+ * The memory that all requests and responses in transit share. A request reserves memory in a
+ * {@link Lease} before it allocates. If there is no room, slow clients are dropped. If that does
+ * not free enough, the request is refused.
  *
- * <p>Slow clients are tolerated while there is room, because a fixed minimum transfer rate would also abort a backup over a slow link. Thread-safe.
+ * <p>Slow clients are tolerated while there is room, because a fixed minimum transfer rate would
+ * also abort a backup over a slow link. Thread-safe.
  */
 public final class MemoryBudget {
   /**
@@ -26,7 +29,10 @@ public final class MemoryBudget {
 
   static final int PROGRESS_BYTES = 256 << 10;
 
-  /** A transfer that makes no progress for this long counts as abandoned. The time exceeds a connection's idle timeout. */
+  /**
+   * A transfer that makes no progress for this long counts as abandoned. The time exceeds a
+   * connection's idle timeout.
+   */
   private static final Duration ABANDONED = Duration.ofMinutes(2);
 
   private final long limit;
@@ -123,7 +129,10 @@ public final class MemoryBudget {
       }
     }
 
-    /** Links this lease to another lease of the same request. This lease can then grow even if the other one holds the whole budget. */
+    /**
+     * Links this lease to another lease of the same request. This lease can then grow even if the
+     * other one holds the whole budget.
+     */
     void serve(Lease other) {
       synchronized (MemoryBudget.this) {
         served = other;

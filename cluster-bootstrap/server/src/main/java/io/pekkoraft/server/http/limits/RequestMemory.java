@@ -34,7 +34,10 @@ public final class RequestMemory {
   public static final AttributeKey<Runnable> DROP_CONNECTION =
       AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
 
-  /** The attribute with the connection's lease for input that the HTTP parser still buffers. See {@code UnparsedInput}. */
+  /**
+   * The attribute with the connection's lease for input that the HTTP parser still buffers. See
+   * {@code UnparsedInput}.
+   */
   public static final AttributeKey<MemoryBudget.Lease> INPUT_LEASE =
       AttributeKey.create("pekko-raft-input-lease", MemoryBudget.Lease.class);
 

@@ -38,7 +38,10 @@ public final class UsageReport {
             .collect(Collectors.joining("; ")));
   }
 
-  /** Converts a usage to a queue entry. The entry is at its limit if and only if the resource is full, because that is how readers of the report detect a full resource. */
+  /**
+   * Converts a usage to a queue entry. The entry is at its limit if and only if the resource is
+   * full, because that is how readers of the report detect a full resource.
+   */
   private static Explanation.Queue queue(Usage usage) {
     long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);
     return new Explanation.Queue(usage.resource().label(), holds, usage.limit());

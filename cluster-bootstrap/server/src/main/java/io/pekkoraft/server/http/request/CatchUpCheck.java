@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Keeps a lagging node from overfilling the store. {@link WriteAdmission} checks the size of the local state, which underestimates the group's state while the node lags. So after about 1 MiB of writes, further writes wait for a linearizable read, which completes only when the node has caught up. A read before every write would cost a round trip each time. Thread-safe.
+ * Keeps a lagging node from overfilling the store. {@link WriteAdmission} checks the size of the
+ * local state, which underestimates the group's state while the node lags. So after about 1 MiB of
+ * writes, further writes wait for a linearizable read, which completes only when the node has
+ * caught up. A read before every write would cost a round trip each time. Thread-safe.
  */
 public final class CatchUpCheck {
   private static final long UNCHECKED_BYTES = 1 << 20;

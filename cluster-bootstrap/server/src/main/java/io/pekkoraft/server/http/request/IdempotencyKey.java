@@ -75,7 +75,11 @@ public record IdempotencyKey(String text, Duration keptFor) {
     return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
   }
 
-  /** Returns the key for one command of a multi-command request. The result can collide with a key that a client has chosen. The format must not change even so, or a retry at a node of another release would apply the command twice. */
+  /**
+   * Returns the key for one command of a multi-command request. The result can collide with a key
+   * that a client has chosen. The format must not change even so, or a retry at a node of another
+   * release would apply the command twice.
+   */
   private String ofPart(int part) {
     return part == 0 ? text : text + "/" + part;
   }

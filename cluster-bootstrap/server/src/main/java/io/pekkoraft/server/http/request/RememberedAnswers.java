@@ -25,9 +25,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Implements {@code Idempotency-Key} for requests that are not commands of the state machine: membership changes, leadership transfers, and skipping a command that cannot be applied.
+ * Implements {@code Idempotency-Key} for requests that are not commands of the state machine:
+ * membership changes, leadership transfers, and skipping a command that cannot be applied.
  *
- * <p>Before a successful response is sent, it is stored as a replicated map entry with a time to live. Members of every release support such entries, so a retry at any node finds the response. If no response was stored, the retry runs again, which is safe because these requests name the desired state.
+ * <p>Before a successful response is sent, it is stored as a replicated map entry with a time to
+ * live. Members of every release support such entries, so a retry at any node finds the response.
+ * If no response was stored, the retry runs again, which is safe because these requests name the
+ * desired state.
  */
 public final class RememberedAnswers {
   /** HTTP clients cannot access keys with this prefix, because a map's name is never empty. */

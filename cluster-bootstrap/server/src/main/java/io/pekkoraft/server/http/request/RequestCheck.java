@@ -19,11 +19,17 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Ignoring such a part would give the client a result that it did not ask for.
  */
 public final class RequestCheck {
-  /** The headers that a write must not have. Values have no modification date, and are written only as a whole. */
+  /**
+   * The headers that a write must not have. Values have no modification date, and are written only
+   * as a whole.
+   */
   private static final List<String> NOT_ON_WRITES =
       List.of("Content-Range", "Range", "If-Range", "If-Modified-Since", "If-Unmodified-Since");
 
-  /** The headers that a read must not have. Reads ignore the other range and date headers and return the whole value, as RFC 9110 allows. */
+  /**
+   * The headers that a read must not have. Reads ignore the other range and date headers and return
+   * the whole value, as RFC 9110 allows.
+   */
   private static final List<String> NOT_ON_READS = List.of("If-Unmodified-Since");
 
   private RequestCheck() {}

@@ -21,10 +21,16 @@ import java.util.function.Supplier;
  * the same results on members with different heap sizes.
  */
 public final class WriteAdmission {
-  /** How far a write may exceed the limit of a store that is not yet full. It lets one value of the largest size fit. */
+  /**
+   * How far a write may exceed the limit of a store that is not yet full. It lets one value of the
+   * largest size fit.
+   */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
-  /** Limits overwrites in a full store. A snapshot in progress keeps overwritten values in memory, so overwrites are refused once those values reach one eighth of the store's limit. */
+  /**
+   * Limits overwrites in a full store. A snapshot in progress keeps overwritten values in memory,
+   * so overwrites are refused once those values reach one eighth of the store's limit.
+   */
   private static final int KEPT_PART = 8;
 
   private WriteAdmission() {}
@@ -73,7 +79,10 @@ public final class WriteAdmission {
     return !limits.usage(Resource.STORE).isFull();
   }
 
-  /** Proposes a map, counter or lock command if there is room for it. A lock request is always proposed. The caller must check {@link #admitsOwner} if that request would add an owner. */
+  /**
+   * Proposes a map, counter or lock command if there is room for it. A lock request is always
+   * proposed. The caller must check {@link #admitsOwner} if that request would add an owner.
+   */
   public static CompletionStage<Outcome> propose(
       RequestMemory memory, Command command, Supplier<CompletionStage<Outcome>> proposal) {
     NodeLimits limits = memory.limits();

@@ -194,7 +194,7 @@ public final class Problem {
           "a command may have at most "
               + large.limitBytes()
               + " bytes; raise pekko-raft.max-command-bytes on all members to allow larger"
-                    + " commands");
+              + " commands");
     }
     if (outcome instanceof Outcome.Rejected rejected) {
       return problem(StatusCodes.CONFLICT, "Rejected", MembersResponse.NOT_DONE, rejected.reason());

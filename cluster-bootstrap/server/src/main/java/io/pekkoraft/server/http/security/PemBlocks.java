@@ -55,7 +55,9 @@ final class PemBlocks {
     return certificates.isEmpty() ? binaryCertificates(file) : certificates;
   }
 
-  /** Reads certificates in DER or PKCS #7, the formats that some certificate authorities deliver. */
+  /**
+   * Reads certificates in DER or PKCS #7, the formats that some certificate authorities deliver.
+   */
   private static List<X509Certificate> binaryCertificates(SecretFile file) {
     List<X509Certificate> certificates;
     try (InputStream in = Files.newInputStream(file.path())) {
@@ -78,7 +80,9 @@ final class PemBlocks {
       throw file.unusable(
           keys.isEmpty()
               ? "has no private key: a line -----BEGIN PRIVATE KEY----- is missing"
-              : "has " + keys.size() + " private keys; keep only the key that matches the certificate");
+              : "has "
+                  + keys.size()
+                  + " private keys; keep only the key that matches the certificate");
     }
     Block key = keys.get(0);
     boolean hasPassword =

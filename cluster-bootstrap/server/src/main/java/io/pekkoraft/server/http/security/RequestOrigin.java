@@ -34,7 +34,7 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
       if (!ORIGIN.matcher(lower(origin)).matches()) {
         throw new IllegalArgumentException(
             ("allowed-origins has '%s'; an origin must look like https://shop.example:8443,"
-                + " without a path or a wildcard")
+                    + " without a path or a wildcard")
                 .formatted(origin));
       }
     }

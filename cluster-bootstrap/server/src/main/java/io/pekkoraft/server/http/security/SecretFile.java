@@ -34,7 +34,7 @@ public record SecretFile(Path path, String text) {
     if (mayBeSecret(path)) {
       throw new IllegalArgumentException(
           ("there is no file '%.2s...'. The name is truncated here because it looks like a secret:"
-              + " save the secret in a file, and give that file's path")
+                  + " save the secret in a file, and give that file's path")
               .formatted(path));
     }
     byte[] bytes;

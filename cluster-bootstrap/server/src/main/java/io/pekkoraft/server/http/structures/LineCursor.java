@@ -4,7 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The position from which an HTTP watch resumes. A revision alone is not enough: the connection can break between two lines of one revision, and revision numbers are reused after a restore or a recovery, each of which starts a new epoch.
+ * The position from which an HTTP watch resumes. A revision alone is not enough: the connection can
+ * break between two lines of one revision, and revision numbers are reused after a restore or a
+ * recovery, each of which starts a new epoch.
  *
  * @param epoch the revision's epoch; 0 if it is unknown
  * @param revision the last revision whose changes have all been sent
@@ -21,7 +23,9 @@ record LineCursor(long epoch, long revision, int lines) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "?cursor= takes the \"cursor\" field from a line of a watch or from GET /map/MAP, not '" + text + "'");
+          "?cursor= takes the \"cursor\" field from a line of a watch or from GET /map/MAP, not '"
+              + text
+              + "'");
     }
     return new LineCursor(
         Long.parseUnsignedLong(parts.group(1), 16),

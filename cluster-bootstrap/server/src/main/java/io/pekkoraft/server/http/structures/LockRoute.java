@@ -135,7 +135,13 @@ final class LockRoute {
             + ": it was released or has expired");
   }
 
-  /** One request to acquire a lock or a permit. If it has to wait, the state machine queues it, and the response reports whether it was granted or has expired. If {@code queue=} is longer than {@code wait=}, the response may be sent while the request is still queued. A queued request is left to expire and never withdrawn, because a delayed withdrawal could revoke a later grant to the same owner. */
+  /**
+   * One request to acquire a lock or a permit. If it has to wait, the state machine queues it, and
+   * the response reports whether it was granted or has expired. If {@code queue=} is longer than
+   * {@code wait=}, the response may be sent while the request is still queued. A queued request is
+   * left to expire and never withdrawn, because a delayed withdrawal could revoke a later grant to
+   * the same owner.
+   */
   private final class Acquisition {
     private final StructureRequest asked;
     private final Command.Acquire acquire;
@@ -166,7 +172,12 @@ final class LockRoute {
       return calls.ask(asked, acquire, left()).thenCompose(this::onResult);
     }
 
-    /** Builds the final response. With an idempotency key, the grant may be a stored answer to an earlier attempt. The client measures the time to live from this attempt, so the grant is renewed first. If the grant has already ended, the request is rejected. Otherwise the client would believe that it holds the lock. */
+    /**
+     * Builds the final response. With an idempotency key, the grant may be a stored answer to an
+     * earlier attempt. The client measures the time to live from this attempt, so the grant is
+     * renewed first. If the grant has already ended, the request is rejected. Otherwise the client
+     * would believe that it holds the lock.
+     */
     private CompletionStage<HttpResponse> decided(Answer answer) {
       if (answer.status() != Status.HELD || !asked.once().isGiven()) {
         return StructureCalls.now(verdict(answer));

@@ -31,12 +31,14 @@ public final class StructureJson {
   public static Command.Update step(String prefix, ByteString body) {
     Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
     if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {
-      throw new IllegalArgumentException("an update may have only the fields \"if\", \"put\" and \"remove\"");
+      throw new IllegalArgumentException(
+          "an update may have only the fields \"if\", \"put\" and \"remove\"");
     }
     List<Condition> conditions = new ArrayList<>();
     for (Map<?, ?> condition : objects(json, "if", List.of("key", "revision"))) {
       if (!(condition.get("revision") instanceof Long revision)) {
-        throw new IllegalArgumentException("a revision must be a whole number; 0 means that the key must be absent");
+        throw new IllegalArgumentException(
+            "a revision must be a whole number; 0 means that the key must be absent");
       }
       conditions.add(Preconditions.revision(prefix + text(condition, "key"), revision));
     }
@@ -65,7 +67,8 @@ public final class StructureJson {
     List<Map<?, ?>> objects = new ArrayList<>();
     for (Object one : list(json, name)) {
       if (!(one instanceof Map<?, ?> object) || !keys.containsAll(object.keySet())) {
-        throw new IllegalArgumentException("\"" + name + "\" must be a list of objects with no other fields than " + keys);
+        throw new IllegalArgumentException(
+            "\"" + name + "\" must be a list of objects with no other fields than " + keys);
       }
       objects.add(object);
     }

@@ -62,7 +62,8 @@ record StructureRequest(
   static Duration parseDuration(String text) {
     Matcher matcher = DURATION.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("a duration must look like 500ms, 30s or 5m, not '" + text + "'");
+      throw new IllegalArgumentException(
+          "a duration must look like 500ms, 30s or 5m, not '" + text + "'");
     }
     long number = Long.parseLong(matcher.group(1));
     Duration duration =
@@ -72,7 +73,8 @@ record StructureRequest(
           default -> Duration.ofMinutes(number);
         };
     if (duration.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("a duration must be at most " + LONGEST.toDays() + " days");
+      throw new IllegalArgumentException(
+          "a duration must be at most " + LONGEST.toDays() + " days");
     }
     return duration;
   }

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Keeps fencing tokens growing across a restore or a recovery, each of which starts a new epoch, even if a lock request carries no timestamp.
+ * Keeps fencing tokens growing across a restore or a recovery, each of which starts a new epoch,
+ * even if a lock request carries no timestamp.
  *
  * <p>A token is never lower than the wall-clock timestamp in its command, so tokens keep growing
  * after a restore. A request with an {@code Idempotency-Key} cannot carry a timestamp, because its

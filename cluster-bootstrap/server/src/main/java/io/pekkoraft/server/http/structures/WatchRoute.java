@@ -81,7 +81,10 @@ final class WatchRoute {
         });
   }
 
-  /** Builds the streaming response. Its {@code Raft-Cursor} header lets a client resume a watch that breaks before its first line. */
+  /**
+   * Builds the streaming response. Its {@code Raft-Cursor} header lets a client resume a watch that
+   * breaks before its first line.
+   */
   private HttpResponse lines(WatchReader reader, String map, LineCursor from) {
     WatchLines lines = new WatchLines(reader, map, TimeAndChance.of(system));
     return HttpResponse.create()
