@@ -253,7 +253,7 @@ final class ClientEndpoint {
         ? new Answered(
             answered.requestId(),
             new Outcome.Indeterminate(
-                "the answer, of entry %d, has %d bytes, and a client in another process gets %d at most"
+                "the result of entry %d has %d bytes, but a client in another process can receive at most %d"
                     .formatted(large.index(), large.result().length, MAX_RESULT_BYTES)))
         : answered;
   }

@@ -166,7 +166,7 @@ final class RequestSender {
   private void end(RemoteMember from, long id, SentRequest sent, Outcome outcome) {
     forget(from, id, sent);
     if (outcome.isAnswered() && group.hasLeft(sent.epoch)) {
-      sent.giveUp(from.process + " has answered for an epoch that is over");
+      sent.giveUp(from.process + " has answered from an earlier epoch of the group");
     } else {
       sent.request.complete(outcome);
     }

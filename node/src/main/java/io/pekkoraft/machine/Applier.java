@@ -238,7 +238,7 @@ public final class Applier {
     appliedHash = entry.hash();
     machine.held(entry);
     if (request != null) {
-      request.complete(unapplied(entry, "its answer was lost with an earlier start"));
+      request.complete(unapplied(entry, "its result was lost in a restart"));
     }
   }
 

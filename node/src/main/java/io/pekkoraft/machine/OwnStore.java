@@ -111,12 +111,15 @@ final class OwnStore {
       return null;
     }
     if (entry.index() == stored.index() && entry.hash() != stored.hash()) {
-      return "the state machine's store holds another history than the log, at " + entry.index();
+      return "the state machine's store has a different history from the log, at entry "
+          + entry.index();
     }
     if (entry.kind() == LogEntry.Kind.SKIP && entry.index() > stored.index()) {
       long skipped = SkippedEntry.ofPayload(entry.payload()).index();
       if (skipped <= stored.index()) {
-        return "entry " + skipped + " is skipped, and the state machine's store holds it";
+        return "entry "
+            + skipped
+            + " is skipped, but the state machine's store already includes it";
       }
     }
     return null;

@@ -152,7 +152,7 @@ public final class ResultHashes {
   public String trouble() {
     return differsAt == 0
         ? ""
-        : "from entry %d on the state machine here has come to other results than that of %s"
+        : "from entry %d on, this member's state machine has produced other results than that of %s"
             .formatted(differsAt, differsFrom);
   }
 }

@@ -18,10 +18,10 @@ public final class UnprovenStoreException extends IOException {
   private static final long serialVersionUID = 1L;
 
   public static final String ADVICE =
-      "the store is left untouched, since it may hold writes that this group does not have. Move"
-          + " it aside and start this member with an empty store, which is filled from the backup"
-          + " or by another member. To go on from this store instead, name the data directory that"
-          + " belongs to it to bin/raft recover (docs/operations/lost-majority.md)";
+      "the store is left untouched, since it may hold writes that this group does not have. Move it"
+          + " aside and start this member with an empty store, which is filled from the backup or"
+          + " by another member. To go on from this store instead, run bin/raft recover on the data"
+          + " directory that belongs to it (docs/operations/lost-majority.md)";
 
   private final long index;
   private final long hash;

@@ -116,7 +116,7 @@ public record FlightRecord(
     String[] head = all.isEmpty() ? new String[0] : all.get(0).split(" ", -1);
     if (head.length != 8 || !head[0].equals(MAGIC)) {
       throw new IllegalArgumentException(
-          "no record of a member: the text does not begin with " + MAGIC);
+          "this is not a member's record: the text does not begin with " + MAGIC);
     }
     List<Line> lines = new ArrayList<>(all.size());
     int number = 1;

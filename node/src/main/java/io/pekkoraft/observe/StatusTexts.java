@@ -45,7 +45,7 @@ public final class StatusTexts {
     }
     return "; version "
         + next
-        + " of the state machine waits until it is "
+        + " of the state machine cannot take effect until this member is "
         + (member.answers() ? "upgraded" : "back or removed");
   }
 

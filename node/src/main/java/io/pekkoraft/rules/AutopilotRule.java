@@ -139,33 +139,35 @@ public final class AutopilotRule {
               silent(id, settings.replaceAfter())
                   + ": "
                   + standby.id()
-                  + ", a standby, votes in its place; it learns if it comes back");
+                  + ", a standby, votes in its place; the replaced member becomes a learner");
     } else if (remove && (!votes || members.without(id).hasVoters(settings.voters()))) {
       change =
           new Change(members.without(id), silent(id, settings.removeAfter()) + ": it is removed");
     } else {
       return new Leave(
           silent(id, replace ? settings.replaceAfter() : settings.removeAfter())
-              + ", and stays: "
+              + ", but remains a member: "
               + (replace ? noStandby(members, member) : "")
               + (replace && remove ? ", and " : "")
               + (remove ? settings.voters() + " voters are wanted" : ""));
     }
     if (change.wanted().hasTooManyWitnesses()) {
       String witnesses = change.wanted().tooManyWitnesses();
-      return new Leave(silent(id, settings.removeAfter()) + ", and stays: " + witnesses);
+      return new Leave(silent(id, settings.removeAfter()) + ", but remains a member: " + witnesses);
     }
     boolean live =
         members
             .jointWith(change.wanted())
             .isMajority(voter -> voter.equals(self) || seen.apply(voter).answers());
-    return live ? change : new Leave(change.reason() + ", once more of the others answer");
+    return live
+        ? change
+        : new Leave(change.reason() + ", but only when more of the other voters answer");
   }
 
   private static String noStandby(Configuration members, Member gone) {
     return !gone.witness() && members.learners().stream().anyMatch(Member::witness)
-        ? "there is no standby that answers, has the log and is not a witness"
-        : "there is no standby that answers and has the log";
+        ? "there is no standby, other than a witness, that answers and has caught up"
+        : "there is no standby that answers and has caught up";
   }
 
   private static String silent(NodeId id, @Nullable Duration after) {
@@ -231,7 +233,7 @@ public final class AutopilotRule {
     Duration least = waitOf(after, seen.handedOver());
     return seen.steadyNanos() >= Math.max(1, least.toNanos())
         ? null
-        : "has yet to answer for " + text(least) + " without a break or lag";
+        : "must first stay reachable and caught up for " + text(least) + " without interruption";
   }
 
   private static String text(@Nullable Duration time) {

@@ -103,7 +103,7 @@ public final class MembershipRule {
             || present.isSameAs(expected.admitting(wanted))
             || present.isSameAs(room.admitting(wanted));
     if (wanted.isJoint()) {
-      return new Refuse(Refusal.IMPOSSIBLE, "a joint configuration is none that can be wanted");
+      return new Refuse(Refusal.IMPOSSIBLE, "a joint configuration cannot be requested");
     }
     if (wanted.hasTooManyWitnesses()) {
       return new Refuse(Refusal.IMPOSSIBLE, wanted.tooManyWitnesses());
@@ -112,14 +112,16 @@ public final class MembershipRule {
       return present.isJoint() || !leader.isConfigurationCommitted()
           ? new Refuse(Refusal.CHANGE_UNDER_WAY, "the members are changing: " + present.describe())
           : new Refuse(
-              Refusal.OTHER_MEMBERS, "the members are others than expected: " + present.describe());
+              Refusal.OTHER_MEMBERS,
+              "the current members differ from the expected ones: " + present.describe());
     }
     if (leader.committed().term() != leader.term()) {
-      return new Wait(Refusal.NEW_LEADER, "this leader has committed nothing of its term yet");
+      return new Wait(Refusal.NEW_LEADER, "this leader has not committed an entry in its term yet");
     }
     if (!leader.isConfigurationCommitted() || present.isJoint()) {
       return new Wait(
-          Refusal.CHANGE_UNDER_WAY, "these members are not agreed on yet: " + present.describe());
+          Refusal.CHANGE_UNDER_WAY,
+          "the change to these members is not committed yet: " + present.describe());
     }
     return isAimedAt ? new Changed() : next(present, wanted, caughtUp, answers, replacedMember);
   }
@@ -137,8 +139,8 @@ public final class MembershipRule {
           return new Refuse(
               Refusal.STILL_RUNS,
               member
-                  + " is a member that runs, with another data directory: it stays. Stop it, or"
-                  + " remove it first");
+                  + " is already a running member with another data directory. Stop or remove that"
+                  + " member first");
         }
         case NOT_KNOWN_YET -> {
           return new Wait(
@@ -154,7 +156,7 @@ public final class MembershipRule {
         return new Refuse(
             Refusal.IMPOSSIBLE,
             member.id()
-                + (known.witness() ? " is a witness, which has no commands" : " is no witness")
+                + (known.witness() ? " is a witness, which has no commands" : " is not a witness")
                 + ": remove it, and let it join again with an empty data directory");
       }
     }
@@ -170,7 +172,7 @@ public final class MembershipRule {
     if (!next.isMajority(id -> !present.isVoter(id) || answers.test(id))) {
       return new Wait(
           Refusal.NO_LIVE_MAJORITY,
-          "no majority would be left: of the members, these do not answer or do not store the log: "
+          "no majority would be left, because these members do not answer or do not store the log: "
               + present.members().stream().map(Member::id).filter(answers.negate()).toList());
     }
     Configuration admitted = present.admitting(wanted);
@@ -186,7 +188,6 @@ public final class MembershipRule {
         ? new Append(next)
         : new Wait(
             Refusal.NOT_CAUGHT_UP,
-            behind
-                + " have not caught up; they go on as learners, and the request can be repeated");
+            behind + " have not caught up; they remain learners, and the request can be repeated");
   }
 }

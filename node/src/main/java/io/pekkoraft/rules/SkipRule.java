@@ -46,17 +46,17 @@ public final class SkipRule {
     }
     LogEntry entry = log.entry(index);
     if (entry.hash() != skip.chainHash()) {
-      return "entry %d has another chain hash; the status of a member that cannot apply it has both"
+      return "entry %d has another chain hash; take the index and the hash from the status of a member that cannot apply the entry"
           .formatted(index);
     }
     if (!entry.kind().mayHoldCommand()) {
-      return "entry %d is no command: no state machine is given it".formatted(index);
+      return "entry %d is not a command, so it never reaches the state machine".formatted(index);
     }
     if (entry.kind() == LogEntry.Kind.SESSION
         && !entry.isUnloaded()
         && SessionEntry.ofPayload(entry.payload()).request()
             instanceof SessionRequest.RaiseVersion raise) {
-      return "entry %d is no command: start the member with a state machine that knows version %d"
+      return "entry %d is not a command: start the member with a state machine that supports version %d"
           .formatted(index, raise.version());
     }
     for (LogEntry earlier : log.skips()) {
@@ -69,8 +69,8 @@ public final class SkipRule {
     }
     String holder =
         leader.snapshotIndex() < index
-            ? "the state machine's store here may hold"
-            : "the newest snapshot here holds";
+            ? "the store of this member's state machine may already include"
+            : "this member's newest snapshot already includes";
     return "%s entry %d; %s".formatted(holder, index, suggestLeader(leader, canRollBack));
   }
 
@@ -78,7 +78,7 @@ public final class SkipRule {
       NodeState leader, long index, Predicate<NodeId> canRollBack) {
     return leader.configuration().isMajority(canRollBack)
         ? null
-        : "as far as is known now, only %s could leave out entry %d without help: no majority"
+        : "only %s is known to be able to roll back to before entry %d, and a skip needs a majority"
             .formatted(names(voters(leader, canRollBack)), index);
   }
 
@@ -86,7 +86,7 @@ public final class SkipRule {
     List<NodeId> able = voters(leader, canRollBack);
     return able.isEmpty()
         ? "no other member has an earlier state either"
-        : "hand the leadership to %s, and ask there".formatted(names(able));
+        : "hand the leadership to %s, and repeat the request there".formatted(names(able));
   }
 
   private static List<NodeId> voters(NodeState leader, Predicate<NodeId> canRollBack) {

@@ -60,13 +60,13 @@ public final class VoterCountRule {
     }
     Member member = chosen.get();
     String reason =
-        "%d vote and %d are wanted: %s"
+        "the number of voters is %d and should be %d: %s"
             .formatted(
                 voters,
                 settings.voters(),
                 member.id() + (tooFew ? ", a standby, becomes a voter" : " becomes a standby"));
     if (unchangedNanos < after.toNanos()) {
-      return new Leave(reason + " if that lasts for replace-after");
+      return new Leave(reason + " if the number is unchanged after autopilot.replace-after");
     }
     return new Change(tooFew ? members.withVoter(member) : members.withLearner(member), reason);
   }

@@ -124,7 +124,7 @@ public final class RemotingCheck {
 
   private static String remedy(long frame, Largest message) {
     if (frame > message.overhead()) {
-      return "it to " + (frame - message.overhead());
+      return "pekko-raft." + message.key() + " to " + (frame - message.overhead());
     }
     long left = frame - MESSAGE_OVERHEAD_BYTES - message.bytes();
     return "pekko-raft.max-append-entries to " + Math.max(1, left / ENTRY_OVERHEAD_BYTES);
@@ -133,9 +133,9 @@ public final class RemotingCheck {
   private static void require(long frame, Largest message, @Nullable String group) {
     if (message.sum() > frame) {
       throw new IllegalStateException(
-          ("pekko-raft.%s allows messages of %d bytes including headers, and any message"
-                  + " larger than %d is dropped. Set %s at most; or, on all members, raise %s to %d"
-                  + " at least, or add \"%s%s\" to %s")
+          ("pekko-raft.%s allows messages of %d bytes including headers, and any message larger"
+               + " than %d is dropped. Set %s or less. Alternatively, on all members, raise %s to"
+               + " at least %d or add \"%s%s\" to %s")
               .formatted(
                   message.key(),
                   message.sum(),

@@ -125,7 +125,8 @@ class SnapshotPartsActorTest {
     parts.run(new SnapshotPartsActor.Store(huge, 0, new Bytes(new byte[PART])));
     assertThat(((NodeCommand.StorageFailed) node.receiveMessage()).cause())
         .isInstanceOf(NoRoomException.class)
-        .hasMessageContainingAll(directory.toString(), (1L << 62) + " are to come", "Free some");
+        .hasMessageContainingAll(
+            directory.toString(), (1L << 62) + " more are needed", "Free some");
     parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
     assertThat(node.hasMessages()).as("an answer before the pause is over").isFalse();
 

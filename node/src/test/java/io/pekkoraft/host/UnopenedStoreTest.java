@@ -67,7 +67,7 @@ class UnopenedStoreTest extends LoneMember {
         () -> reason(group).contains("DiskFull"),
         () -> reason(group));
 
-    assertThat(reason(group)).contains("free or repair the disk");
+    assertThat(reason(group)).contains("or repair the disk");
   }
 
   private static String reason(RaftGroup group) {

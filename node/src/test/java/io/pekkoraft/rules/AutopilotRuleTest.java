@@ -113,26 +113,27 @@ class AutopilotRuleTest {
         "600 | off  | 3 | abc+d   |                  | -      | ''",
         "600 | off  | 3 | abc+d   | c-599            | -      | ''",
         "600 | off  | 3 | abc+d   | c-600            | abd+c  | c has not answered for 600 s: d, a"
-            + " standby, votes in its place; it learns if it comes back",
+            + " standby, votes in its place; the replaced member becomes a learner",
         "600 | off  | 3 | abc+de  | c-600 d=60 e=90  | abe+cd | c has not answered for 600 s: e, a"
-            + " standby, votes in its place; it learns if it comes back",
+            + " standby, votes in its place; the replaced member becomes a learner",
         "600 | off  | 3 | abcde+f | c-600 d-600      | abdef+c | c has not answered for 600 s: f, a"
-            + " standby, votes in its place; it learns if it comes back",
-        "600 | off  | 3 | abc     | c-600            | -      | 'c has not answered for 600 s, and"
-            + " stays: there is no standby that answers and has the log'",
-        "600 | off  | 3 | abc+d   | c-600 d-1        | -      | 'c has not answered for 600 s, and"
-            + " stays: there is no standby that answers and has the log'",
-        "600 | off  | 3 | abc+d   | c-600 d=9        | -      | 'c has not answered for 600 s, and"
-            + " stays: there is no standby that answers and has the log'",
+            + " standby, votes in its place; the replaced member becomes a learner",
+        "600 | off  | 3 | abc     | c-600            | -      | 'c has not answered for 600 s, but"
+            + " remains a member: there is no standby that answers and has caught up'",
+        "600 | off  | 3 | abc+d   | c-600 d-1        | -      | 'c has not answered for 600 s, but"
+            + " remains a member: there is no standby that answers and has caught up'",
+        "600 | off  | 3 | abc+d   | c-600 d=9        | -      | 'c has not answered for 600 s, but"
+            + " remains a member: there is no standby that answers and has caught up'",
         "600 | off  | 3 | abd+c   | c-9999           | -      | ''",
         "off | 600  | 3 | abcd    | c-600            | abd    | c has not answered for 600 s: it is"
             + " removed",
-        "600 | off  | 3 | abc+W   | c-600            | -      | 'c has not answered for 600 s, and"
-            + " stays: there is no standby that answers, has the log and is not a witness'",
+        "600 | off  | 3 | abc+W   | c-600            | -      | 'c has not answered for 600 s, but"
+            + " remains a member: there is no standby, other than a witness, that answers and has"
+            + " caught up'",
         "600 | off  | 3 | abW+d   | W-600            | abd+W  | W has not answered for 600 s: d, a"
-            + " standby, votes in its place; it learns if it comes back",
-        "off | 600  | 3 | abc     | c-600            | -      | 'c has not answered for 600 s, and"
-            + " stays: 3 voters are wanted'",
+            + " standby, votes in its place; the replaced member becomes a learner",
+        "off | 600  | 3 | abc     | c-600            | -      | 'c has not answered for 600 s, but"
+            + " remains a member: 3 voters are wanted'",
         "off | 600  | 2 | abc     | c-600            | ab     | c has not answered for 600 s: it is"
             + " removed",
         "off | 600  | 3 | abc+d   | d-600            | abc    | d has not answered for 600 s: it is"
@@ -140,16 +141,17 @@ class AutopilotRuleTest {
         "off | 600  | 3 | abcd+e  | c-600 e-600      | abd+e  | c has not answered for 600 s: it is"
             + " removed",
         "60  | 600  | 3 | abc+d   | c-600            | abd+c  | c has not answered for 60 s: d, a"
-            + " standby, votes in its place; it learns if it comes back",
-        "60  | 600  | 3 | abc     | c-600            | -      | 'c has not answered for 60 s, and"
-            + " stays: there is no standby that answers and has the log, and 3 voters are wanted'",
+            + " standby, votes in its place; the replaced member becomes a learner",
+        "60  | 600  | 3 | abc     | c-600            | -      | 'c has not answered for 60 s, but"
+            + " remains a member: there is no standby that answers and has caught up, and 3 voters"
+            + " are wanted'",
         "60  | 600  | 3 | abcd    | c-600            | abd    | c has not answered for 600 s: it is"
             + " removed",
         "600 | off  | 3 | abcde+f | c-600 d-1 e-1    | -      | 'c has not answered for 600 s: f, a"
-            + " standby, votes in its place; it learns if it comes back, once more of the others"
-            + " answer'",
+            + " standby, votes in its place; the replaced member becomes a learner, but only when"
+            + " more of the other voters answer'",
         "off | 600  | 1 | abc     | b-600 c-1        | -      | 'b has not answered for 600 s: it"
-            + " is removed, once more of the others answer'",
+            + " is removed, but only when more of the other voters answer'",
       })
   void a_lost_member_is_replaced_or_removed(
       String replace,
@@ -180,14 +182,14 @@ class AutopilotRuleTest {
         "cb | abc   |           | to c | 'c is preferred and stable, so it will lead'",
         "cb | abc   | c-1       | to b | 'b is preferred and stable, so it will lead'",
         "ca | abc   | c-1       | -    | 'c is preferred, but does not answer'",
-        "b  | abc   | b=29      | -    | 'b is preferred, but has yet to answer for 30 s without a"
-            + " break or lag'",
+        "b  | abc   | b=29      | -    | 'b is preferred, but must first stay reachable and caught"
+            + " up for 30 s without interruption'",
         "b  | abc   | b=30      | to b | 'b is preferred and stable, so it will lead'",
         "b  | abc   | b*1       | to b | 'b is preferred and stable, so it will lead'",
-        "b  | abc   | b*2       | -    | 'b is preferred, but has yet to answer for 120 s without a"
-            + " break or lag'",
-        "b  | abc   | b*99      | -    | 'b is preferred, but has yet to answer for 1920 s without"
-            + " a break or lag'",
+        "b  | abc   | b*2       | -    | 'b is preferred, but must first stay reachable and caught"
+            + " up for 120 s without interruption'",
+        "b  | abc   | b*99      | -    | 'b is preferred, but must first stay reachable and caught"
+            + " up for 1920 s without interruption'",
         "b  | abc   | b!        | -    | 'b is preferred, but has given the leadership away: it"
             + " will lead again after it restarts'",
         "W  | abW   |           | -    | 'W is preferred, but is a witness'",

@@ -76,11 +76,11 @@ class RemotingCheckTest {
                         + "pekko.remote.artery.advanced.maximum-frame-size = 10 MiB"))
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> checkSizes(remote + "pekko-raft.max-command-bytes = 9 MiB"))
-        .hasMessageContaining("Set it to 8380416 at most")
-        .hasMessageContaining("maximum-frame-size to 9445376 at least")
+        .hasMessageContaining("Set pekko-raft.max-command-bytes to 8380416 or less")
+        .hasMessageContaining("maximum-frame-size to at least 9445376")
         .hasMessageContaining("add \"/system/pekko-raft-shop\"");
     assertThatThrownBy(() -> checkSizes(remote + "pekko-raft.max-append-entries = 1050000"))
-        .hasMessageContaining("Set pekko-raft.max-append-entries to 1035264 at most");
+        .hasMessageContaining("Set pekko-raft.max-append-entries to 1035264 or less");
     assertThatCode(() -> checkSizes("pekko-raft.max-command-bytes = 9 MiB"))
         .doesNotThrowAnyException();
   }

@@ -252,7 +252,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     long witnesses = votingWitnesses();
     return !hasTooManyWitnesses()
         ? ""
-        : "of the voters %s, %d %s: there must be fewer of them than of the others, which keep the"
+        : "of the voters %s, %d %s: there must be fewer witnesses than full voters, which keep the"
                 .formatted(
                     voters.stream().map(member -> member.id().value()).toList(),
                     witnesses,

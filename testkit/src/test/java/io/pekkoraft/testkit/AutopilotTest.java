@@ -76,8 +76,8 @@ class AutopilotTest {
     assertThat(cluster.status(leader).autopilot())
         .isEqualTo(
             gone
-                + " has not answered for 20 s: d, a standby, votes in its place; it learns if it"
-                + " comes back");
+                + " has not answered for 20 s: d, a standby, votes in its place; the replaced"
+                + " member becomes a learner");
 
     cluster.start(gone);
     cluster.awaitConverged();
@@ -95,7 +95,8 @@ class AutopilotTest {
     cluster.awaitChanged(cluster.changeMembers(leader, List.of(leader, staying), List.of("d")));
     cluster.elapse(ABSENCE_MILLIS - 1_000);
     assertThat(cluster.configuration().voters()).hasSize(2);
-    assertThat(cluster.status(leader).autopilot()).contains("2 vote and 3 are wanted");
+    assertThat(cluster.status(leader).autopilot())
+        .contains("the number of voters is 2 and should be 3");
     cluster.elapse(3_000);
     assertThat(cluster.configuration().isVoter(NodeId.of("d"))).isTrue();
   }
@@ -181,7 +182,7 @@ class AutopilotTest {
     cluster.elapse(2 * ABSENCE_MILLIS);
     awaitMembers(cluster, "a, b, c");
     assertThat(cluster.status(cluster.awaitLeader()).autopilot())
-        .isEqualTo(gone + " has not answered for 20 s, and stays: 3 voters are wanted");
+        .isEqualTo(gone + " has not answered for 20 s, but remains a member: 3 voters are wanted");
   }
 
   @Test

@@ -40,7 +40,8 @@ class DifferentStateTest {
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(cluster.status(odd).reason())
         .isEqualTo(
-            "from entry 1024 on the state machine here has come to other results than that of "
+            "from entry 1024 on, this member's state machine has produced other results than that"
+                + " of "
                 + leader);
     assertThat(cluster.status(leader).progress())
         .allMatch(member -> member.differsAt() == (member.member().value().equals(odd) ? 1024 : 0));

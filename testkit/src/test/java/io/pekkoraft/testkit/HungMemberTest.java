@@ -195,7 +195,7 @@ class HungMemberTest {
     cluster.await(
         "it says so",
         Duration.ofSeconds(60),
-        () -> cluster.status(slow).reason().contains("entries behind, for which the log has no"));
+        () -> cluster.status(slow).reason().contains("entries behind, and the log has no"));
     cluster.elapse(60_000);
     assertThat(operations.subList(0, next)).allMatch(Operation::isCommitted);
     assertThat(cluster.highestTerm()).isEqualTo(1);

@@ -148,11 +148,13 @@ final class NewGroupVersionTest {
         .singleElement()
         .asString()
         .startsWith("c ")
-        .endsWith("version 2 of the state machine waits until it is back or removed");
+        .endsWith(
+            "version 2 of the state machine cannot take effect until this member is back or"
+                + " removed");
 
     cluster.restart("c", () -> new Versions(1));
     cluster.awaitConverged();
-    assertThat(remarks.get()).singleElement().asString().endsWith("until it is upgraded");
+    assertThat(remarks.get()).singleElement().asString().endsWith("until this member is upgraded");
 
     cluster.restart("c", () -> new Versions(2));
     cluster.await("version 2", TIMEOUT, () -> cluster.status("c").version() == 2);

@@ -326,7 +326,7 @@ public final class RaftLease extends Lease {
       }
     }
     String reason = session().reason();
-    lose(present, "its time is over" + (reason.isEmpty() ? "" : ", " + reason));
+    lose(present, "its time to live has expired" + (reason.isEmpty() ? "" : ", " + reason));
     // The leader does not know of this loss, and might otherwise keep renewing the lease.
     giveBack(present.number);
   }

@@ -187,7 +187,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       getContext()
           .getLog()
           .warn(
-              "Singleton '{}' with token {} is paused: its lease is over and not renewed yet",
+              "Singleton '{}' with token {} is paused: its lease has expired and is not renewed"
+                  + " yet",
               singleton.name(),
               token);
     }

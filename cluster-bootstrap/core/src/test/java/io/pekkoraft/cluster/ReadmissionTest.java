@@ -235,7 +235,8 @@ class ReadmissionTest {
       cluster.start("b");
       cluster.elapse(SOON);
       assertThat(status(cluster, "b", "counter").role()).isEqualTo(RaftStatus.Role.FAILED);
-      assertThat(status(cluster, "b", "counter").reason()).contains("c is a member that runs");
+      assertThat(status(cluster, "b", "counter").reason())
+          .contains("c is already a running member");
       assertThat(incarnation(cluster, "a", "c")).isEqualTo(before);
       assertThat(count(cluster, "c", "counter", "two")).isEqualTo(2);
     }

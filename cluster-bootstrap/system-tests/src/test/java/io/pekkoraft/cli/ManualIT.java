@@ -235,7 +235,7 @@ class ManualIT {
     RunningProgram other =
         manual.begin("bin/raft --member 10.0.0.1:2551 --group coordination members");
     assertThat(other.awaitEnd()).isEqualTo(WRONG_USE);
-    assertThat(other.output()).contains("there is no group coordination, but ");
+    assertThat(other.output()).contains("there is no group 'coordination'; the groups are ");
     assertThat(manual.type("bin/raft --member 10.0.0.1:2551 --config application.conf add d"))
         .endsWith("d votes");
   }

@@ -215,7 +215,7 @@ class AllGroupsToolTest {
     systems.kill("a");
     start("a", systems.members("a")).start("counter", new Counter());
 
-    assertDone("no process that answers runs [tenant], so d stays", "remove", "d");
+    assertDone("no reachable process runs [tenant], so d stays", "remove", "d");
   }
 
   @Test

@@ -251,7 +251,7 @@ class RemoteToolTest {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", LOG_WARNINGS));
       Result none = raft(systems, "a", "members");
-      assertThat(none.text()).contains("is a member of no group");
+      assertThat(none.text()).contains("is not a member of any group");
       assertThat(none.code()).isEqualTo(1);
 
       RaftGroup stock = raft.start("stock", new Counter());
@@ -266,7 +266,7 @@ class RemoteToolTest {
           .containsSubsequence("group orders:", "group stock:", "group coordination:");
       assertThat(several.code()).isZero();
       assertThat(raft(systems, "a", "members", "--group", "order").text())
-          .contains("no group order, but orders, stock, coordination");
+          .contains("no group 'order'; the groups are orders, stock, coordination");
     }
   }
 

@@ -81,7 +81,7 @@ final class OldRelease {
         .filter(process::hosts)
         .map(process::status)
         .filter(status -> !status.configuration().isVoter(status.node()))
-        .anyMatch(status -> status.reason().contains("with a newer one"));
+        .anyMatch(status -> status.reason().contains("with a newer "));
   }
 
   private List<Node> oldMembers() {

@@ -29,8 +29,8 @@ final class ApplyFailure {
   private static final int MAX_DOUBLINGS = 10;
 
   private static final String LOCAL_ADVICE =
-      "free or repair the disk of this member, and restart it. The command is not at fault, so do"
-          + " not skip it";
+      "free some space on this member's disk or repair the disk, and restart the member. The"
+          + " command is not at fault, so do not skip it";
 
   private static final String FULL_ADVICE =
       "free some space on the disk of this member, which then goes on by itself. The command is not"
@@ -167,16 +167,16 @@ final class ApplyFailure {
       return LOCAL_ADVICE;
     }
     if (cause instanceof StoreNotOpenedException) {
-      return "remove what keeps the store from opening, and restart this member. No command is at"
-          + " fault";
+      return "fix the problem that prevents the store from opening, and restart this member. No"
+                 + " command is at fault";
     }
     if (needsOperator) {
       return "restart this member with a state machine that supports that version";
     }
     if (cause instanceof StateLostException) {
       return node.state().configuration().others(node.self()).isEmpty()
-          ? "no other member has the state: put back a store that belongs to this log, or name the"
-              + " data directory that belongs to this store to bin/raft recover"
+          ? "no other member has the state: put back a store that belongs to this log, or run"
+                + " bin/raft recover on the data directory that belongs to this store"
           : "this member waits for a snapshot from another member";
     }
     return wasRestoring
@@ -205,10 +205,10 @@ final class ApplyFailure {
         new StoppedApplying(
             first.index(),
             first.hash(),
-            "entry %d is skipped, and the newest snapshot of this member holds it"
+            "entry %d is skipped, but this member's newest snapshot already includes it"
                 .formatted(
                     SkippedEntry.ofPayload(state.log().entry(verdict.awaits()).payload()).index()),
-            "it waits for the state of a member that has skipped it"),
+            "this member waits for a snapshot from a member that has skipped the entry"),
         null);
   }
 

@@ -158,7 +158,9 @@ public final class Applying {
 
   /** Describes the damage to the store, or returns an empty string. */
   public String damage() {
-    return isDamaged() ? damage + " This member goes on until another one offers the state" : "";
+    return isDamaged()
+        ? damage + " This member keeps running until another member can send a snapshot"
+        : "";
   }
 
   /**

@@ -61,7 +61,7 @@ public final class LeadershipTransfer {
 
   /** Resumes the requests that were waiting for a leader when this member was elected. */
   public void elected() {
-    resume.accept(held.aborted("this member was elected itself, in term " + node.state().term()));
+    resume.accept(held.aborted("this member itself was elected, in term " + node.state().term()));
   }
 
   /** Called when this member stops leading. */

@@ -159,7 +159,8 @@ public final class MembershipChange {
   public void leave() {
     for (PendingChange present : asked) {
       present.request.complete(
-          new MembershipOutcome.Unknown("the leader changed while the members did; ask again"));
+          new MembershipOutcome.Unknown(
+              "the leader changed during the membership change; repeat the request"));
     }
   }
 

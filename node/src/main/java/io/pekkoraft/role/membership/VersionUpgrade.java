@@ -113,9 +113,9 @@ public final class VersionUpgrade {
       if (known != 0 && wanted.isVoter(member.id()) && !canApply(member)) {
         lacking.append(
             lackedFeature(member) != null
-                ? "; the log uses the feature '%s': start %s with a pekko-raft that has it"
+                ? "; the log uses the feature '%s': start %s with a version of pekko-raft that supports it"
                     .formatted(lackedFeature(member), member.id())
-                : "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
+                : "; version %d of the state machine is in force, but %s supports only up to version %d: start %s with a newer state machine"
                     .formatted(activeVersion, member.id(), known, member.id()));
       }
     }

@@ -105,7 +105,7 @@ public final class CommandAdmission {
     return applying.stopped() != null || since <= node.settings().retainedLogBytes()
         ? null
         : new Outcome.Rejected(
-            "entry %d is too old to be undone: a member that cannot apply it takes the state of another"
+            "entry %d is too old to be undone: a member that cannot apply it fetches a snapshot from another member"
                 .formatted(skip.index()));
   }
 }

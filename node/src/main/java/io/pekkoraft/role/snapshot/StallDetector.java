@@ -150,8 +150,8 @@ public final class StallDetector {
     return behind
         ? "the state machine is "
             + (node.state().commitIndex() - applying.appliedIndex())
-            + " entries behind, for which the log has no more room. This member accepts new entries"
-            + " only as fast as it applies them"
+            + " entries behind, and the log has no room for more unapplied entries. This member"
+            + " accepts new entries only as fast as it applies them"
         : "";
   }
 }

@@ -146,7 +146,7 @@ public final class FileListReceiver implements Closeable {
     long usable = storage.usableBytes();
     if (usable < toCome) {
       throw new IOException(
-          "the disk has " + usable + " bytes left, and " + toCome + " are to come");
+          "the disk has " + usable + " bytes left, and " + toCome + " more are needed");
     }
   }
 

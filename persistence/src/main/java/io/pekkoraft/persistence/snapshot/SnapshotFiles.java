@@ -101,7 +101,7 @@ public final class SnapshotFiles implements AutoCloseable {
     if (usable < toCome) {
       writer.leave();
       throw new IOException(
-          "the disk has " + usable + " bytes left, and " + toCome + " are to come");
+          "the disk has " + usable + " bytes left, and " + toCome + " more are needed");
     }
     return writer;
   }

@@ -68,7 +68,7 @@ final class JournalCommands {
               + (firstDamage.file().equals(STORE_FILE)
                   ? "that file can be put back from a copy of this directory: it identifies the"
                       + " store, and never changes."
-                  : "the files can be put back from where they were moved to."));
+                  : "files that were moved away can be moved back."));
     }
     return LogTool.DAMAGED;
   }

@@ -98,7 +98,8 @@ public final class LogTool {
       return usage("expected a command and a directory");
     }
     if (repair && !tornTail) {
-      return usage("say what to repair: --torn-tail is all that can be repaired in place");
+      return usage(
+          "say what to repair: only a torn last write (--torn-tail) can be repaired in place");
     }
     Path directory;
     try {

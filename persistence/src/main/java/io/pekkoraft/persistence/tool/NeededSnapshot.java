@@ -18,7 +18,7 @@ record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor des
         + persistenceId
         + "] depends on it (index "
         + descriptor.index()
-        + "): a start refuses the member. "
+        + "): the member cannot start. "
         + ADVICE;
   }
 }

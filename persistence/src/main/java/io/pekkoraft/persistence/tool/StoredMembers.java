@@ -272,10 +272,11 @@ final class StoredMembers {
         err.println(
             "  Its events up to "
                 + id.deletedTo()
-                + " were deleted when a snapshot took their place. If the descriptors of snapshots"
-                + " are kept elsewhere (pekko-raft.persistence.snapshot-store.directory, or another"
-                + " pekko-raft.snapshot-plugin), look there; if not, they are lost: put"
-                + " snapshot-descriptors back from where it was moved to, or from a copy");
+                + " were deleted when a snapshot took their place. That snapshot's descriptor was"
+                + " not found. If the descriptors are kept elsewhere"
+                + " (pekko-raft.persistence.snapshot-store.directory, or another"
+                + " pekko-raft.snapshot-plugin), look there. Otherwise move the directory"
+                + " snapshot-descriptors back, or restore it from a copy");
       }
     }
   }
@@ -332,7 +333,7 @@ final class StoredMembers {
   }
 
   private void refuse(String id, String reason) {
-    err.println("log-tool: a start refuses the member [" + id + "]: " + reason);
+    err.println("log-tool: the node will refuse to start the member [" + id + "]: " + reason);
     code = LogTool.DAMAGED;
   }
 }

@@ -84,7 +84,8 @@ final class ToolRun {
       worst = Math.max(worst, onText(directory, INCARNATIONS));
     }
     if (Files.exists(directory.resolve(UNFINISHED), NOFOLLOW_LINKS)) {
-      String why = "a start refuses [" + directory + "]: bin/raft recover or restore was cut short";
+      String why =
+          "a node cannot start from [" + directory + "]: bin/raft recover or restore was cut short";
       worst = Math.max(worst, problem(LogTool.DAMAGED, why));
     }
     for (String name : PARTS) {
@@ -242,9 +243,8 @@ final class ToolRun {
             : seen
                 + ", as far as can be seen. But there is a directory for "
                 + groups.stream().map(ToolRun::nameOf).toList()
-                + ": if this node was a member of such a group, both its log and its STARTED"
-                + " marker are lost. Then do not start it, but put the directory back from where"
-                + " it was moved to");
+                + ": if this node was a member of such a group, both its log and its STARTED marker"
+                + " are lost. In that case, restore the missing files before you start the node");
   }
 
   /**
@@ -258,9 +258,9 @@ final class ToolRun {
             + "] holds no log of a group in which this node takes part ("
             + directory.relativize(trace)
             + "). If the log is not elsewhere (pekko-raft.persistence.journal.directory, or another"
-            + " pekko-raft.journal-plugin), it is lost, and a start refuses the member"
-            + " (NEEDS_READMISSION): put the directory back from where it was moved to. Otherwise"
-            + " the member can only come back as a new one");
+            + " pekko-raft.journal-plugin), it is lost, and the member cannot start"
+            + " (NEEDS_READMISSION). If the directory was moved, move it back. Otherwise the member"
+            + " can only come back as a new one");
   }
 
   /** Returns a hint for a user who has passed the parent of several data directories. */
@@ -324,7 +324,7 @@ final class ToolRun {
               + "] "
               + (names.isEmpty()
                   ? "holds no files"
-                  : "holds neither a log nor snapshots, but "
+                  : "holds neither a log nor snapshots; it contains "
                       + names.subList(0, Math.min(3, names.size())))
               + ". Name a node's data directory, or its journal, snapshot-descriptors or"
               + " group-NAME/snapshots"
@@ -364,12 +364,13 @@ final class ToolRun {
       return problem(
           LogTool.IO_ERROR,
           failure.getMessage()
-              + ". A start refuses it. To inspect the link's target, pass that path");
+              + ". A node cannot start with this link. To inspect the link's target, pass that"
+              + " path");
     }
     if (failure instanceof NotDirectoryException) {
       return problem(
           LogTool.IO_ERROR,
-          "[" + directory + "] is not a directory, and a start refuses it. Move it away");
+          "[" + directory + "] is not a directory, so the node cannot start. Move it away");
     }
     if (failure instanceof NoSuchFileException && !Files.exists(directory, NOFOLLOW_LINKS)) {
       return problem(LogTool.USAGE, "[" + directory + "] does not exist");

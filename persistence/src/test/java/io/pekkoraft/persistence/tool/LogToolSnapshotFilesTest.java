@@ -90,7 +90,7 @@ class LogToolSnapshotFilesTest {
   private void assertRefused(Result result, String... texts) {
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err()).contains(texts);
-    assertThat(result.err()).contains("a start refuses the member", "Put it back from a copy");
+    assertThat(result.err()).contains("the member cannot start", "Put it back from a copy");
   }
 
   @Test
@@ -193,7 +193,7 @@ class LogToolSnapshotFilesTest {
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains("offset 0: its bytes 0 to 262144", "the node starts without it")
-        .doesNotContain("refuses");
+        .doesNotContain("refuse", "the member cannot start");
   }
 
   @Test
@@ -246,9 +246,9 @@ class LogToolSnapshotFilesTest {
       Result result = run("verify", data);
       assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(result.err())
-          .contains("refuses the member [" + SampleMember.persistenceId("a"))
+          .contains("will refuse to start the member [" + SampleMember.persistenceId("a"))
           .contains("neither the earlier events nor a snapshot in their place")
-          .contains("put snapshot-descriptors back", "pekko-raft.snapshot-plugin");
+          .contains("move the directory snapshot-descriptors back", "pekko-raft.snapshot-plugin");
       Files.deleteIfExists(descriptors);
     }
   }
@@ -296,7 +296,7 @@ class LogToolSnapshotFilesTest {
     Result result = run("verify", data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
-        .contains("refuses the member [" + SampleMember.persistenceId(owner))
+        .contains("will refuse to start the member [" + SampleMember.persistenceId(owner))
         .contains("nor a snapshot in their place");
   }
 

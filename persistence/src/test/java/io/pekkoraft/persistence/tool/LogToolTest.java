@@ -253,7 +253,9 @@ class LogToolTest {
         Result result = run(command, directory.toString());
         assertThat(result.code()).as(command).isEqualTo(LogTool.IO_ERROR);
         assertThat(result.err())
-            .contains(segment + "] is a symbolic link to [" + elsewhere, "A start refuses it")
+            .contains(
+                segment + "] is a symbolic link to [" + elsewhere,
+                "A node cannot start with this link")
             .doesNotContain("missing");
       }
     } finally {
@@ -272,7 +274,8 @@ class LogToolTest {
     Result result = run("verify", data.toString());
     assertThat(result.code()).isEqualTo(LogTool.IO_ERROR);
     assertThat(result.err())
-        .contains(linked + "] is a symbolic link to [" + real, "A start refuses it");
+        .contains(
+            linked + "] is a symbolic link to [" + real, "A node cannot start with this link");
     assertThat(run("verify", real.toString()).code()).isNotEqualTo(LogTool.IO_ERROR);
   }
 
@@ -329,7 +332,7 @@ class LogToolTest {
     assertThat(run("dump", data.toString()).out()).isEmpty();
     Files.createDirectories(data.resolve("group-kv"));
     assertThat(run("verify", data.toString()).out())
-        .contains("there is a directory for [kv]", "do not start it");
+        .contains("there is a directory for [kv]", "before you start the node");
     Files.createFile(data.resolve("group-kv/STARTED"));
     for (int i = 0; i < 2; i++) {
       Result lost = run("verify", data.toString());

@@ -125,11 +125,11 @@ class UpgradeTest {
             refused ->
                 assertThat(refused.explanation())
                     .endsWith(
-                        "; version 2 of the state machine is in force, and the one of "
+                        "; version 2 of the state machine is in force, but "
                             + newcomer
-                            + " knows 1: start "
+                            + " supports only up to version 1: start "
                             + newcomer
-                            + " with a newer one"));
+                            + " with a newer state machine"));
     assertThat(cluster.configuration().voters()).hasSize(3);
     assertNeedsUpgrade(cluster, newcomer);
     visit(cluster, "bob");

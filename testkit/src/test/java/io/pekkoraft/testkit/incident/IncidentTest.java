@@ -112,7 +112,8 @@ class IncidentTest {
     for (FlightRecord record : records()) {
       assertThat(FlightRecord.parse(record.toText())).isEqualTo(record);
     }
-    assertThatThrownBy(() -> FlightRecord.parse("<html>")).hasMessageContaining("no record");
+    assertThatThrownBy(() -> FlightRecord.parse("<html>"))
+        .hasMessageContaining("not a member's record");
     assertThatThrownBy(() -> FlightRecord.parse(recordOf(A).toText() + "> 12 b"))
         .hasMessageContaining("line 2");
   }

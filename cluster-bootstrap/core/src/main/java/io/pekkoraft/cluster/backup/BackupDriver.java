@@ -206,7 +206,8 @@ public final class BackupDriver {
               }
               isComplete = false;
               trouble(
-                  "the journal's partitions are not of one moment, because " + Steps.text(failure));
+                  "the journal's partitions were not backed up at the same point in time, because "
+                      + Steps.text(failure));
               return CompletableFuture.completedFuture(Done.done());
             });
   }
@@ -413,7 +414,7 @@ public final class BackupDriver {
             return "has no backup, since the last one is damaged or gone";
           }
           entries.put(group, Entry.of(header, entry.source(), entry.isPartition()));
-          return "has its backup of " + header.when();
+          return "keeps its backup from " + header.when();
         });
   }
 

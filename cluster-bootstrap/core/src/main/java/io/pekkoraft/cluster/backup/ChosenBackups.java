@@ -61,7 +61,7 @@ public final class ChosenBackups {
         StoredBackup other = groups.put(backup.header().group().group(), backup);
         if (other != null) {
           throw OperatorException.refused(
-              "%s and %s are of the same group: name one of them"
+              "%s and %s are backups of the same group: name one of them"
                   .formatted(other.file(), backup.file()));
         }
       }
@@ -134,7 +134,7 @@ public final class ChosenBackups {
                 .formatted(
                     Duration.between(Collections.min(times), Collections.max(times)).toSeconds());
     return Optional.of(
-        "warning: the partitions are not of one moment: %s%s. A projection that writes to other entities can miss events or handle them twice"
+        "warning: the partitions were not backed up at the same point in time: %s%s. A projection that writes to other entities can miss events or handle them twice"
             .formatted(
                 apart,
                 mixesHistories()

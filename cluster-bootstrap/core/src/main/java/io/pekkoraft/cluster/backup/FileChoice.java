@@ -90,7 +90,7 @@ final class FileChoice {
         others.forEach(
             other ->
                 unusable.accept(
-                    "the backups from before a restore or recovery, of which the fullest is "
+                    "the backups from before a restore or recovery, of which the most complete is "
                         + other.get(0)));
         return latest;
       }
@@ -99,7 +99,7 @@ final class FileChoice {
         directory
             + " has backups of different groups of one name, for example because an empty group"
             + " was formed after all disks were lost. Name the files that you mean, or move the"
-            + " others away. The fullest of each: "
+            + " others away. The most complete backup of each group: "
             + incarnations.stream().map(one -> one.get(0)).toList());
   }
 

@@ -74,7 +74,7 @@ public final class VolumeSwap {
       takeRemainingSteps(directory);
     } catch (IOException failed) {
       throw new IOException(
-          ("the exchange of the content of %s has begun, and cannot go on (%s). Nothing is lost, so"
+          ("replacing the content of %s has begun, but cannot continue (%s). Nothing is lost, so"
                   + " delete nothing in it. Remove the cause, such as a mount point inside it. The"
                   + " next start of the node then puts the new content in place")
               .formatted(directory, failed),

@@ -115,7 +115,8 @@ final class Rejoin {
         || !ids.stream().allMatch(id -> stores.isOnlySuspected(journal, id))) {
       return false;
     }
-    Rejoining again = new Rejoining("the group is new, so the damage to the log has not hurt it");
+    Rejoining again =
+        new Rejoining("the group is new, so the damage to the log does not affect it");
     Runnable form =
         () -> {
           var unused =

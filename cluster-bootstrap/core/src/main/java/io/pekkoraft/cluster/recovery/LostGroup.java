@@ -76,7 +76,7 @@ public final class LostGroup {
       return new LostGroup(ranked, best);
     }
     throw OperatorException.refused(
-        "the group '%s' cannot go on from any of these: %s"
+        "the group '%s' cannot be recovered from any of these directories: %s"
             .formatted(
                 newest.group(),
                 ranked.stream().map(part -> part.id() + ": " + part.defect()).toList()));
@@ -113,7 +113,7 @@ public final class LostGroup {
     List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
     if (known.isEmpty()) {
       throw OperatorException.refused(
-          "the group '%s' cannot go on from any of these: the record of its formation is lost"
+          "the group '%s' cannot be recovered from any of these directories: the record of its formation is lost"
               .formatted(parts.get(0).group().group()));
     }
     List<Part> present = known.stream().filter(part -> !part.former()).toList();
@@ -133,7 +133,7 @@ public final class LostGroup {
 
   static OperatorException ofAnotherGroup(Part part, GroupIdentity others) {
     return OperatorException.refused(
-        "%s has %s, and others have %s, which is another group: name only directories of one group"
+        "%s has %s, but other directories have %s, which is another group: name only directories of one group"
             .formatted(part.id(), part.group(), others));
   }
 

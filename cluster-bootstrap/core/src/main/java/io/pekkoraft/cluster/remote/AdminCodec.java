@@ -126,7 +126,7 @@ final class AdminCodec {
               Duration timeout = readTimeout(input);
               yield new RemoteQuestion.Transfer(group, readNodeOrNone(input), timeout);
             }
-            default -> throw new MalformedBytesException("no question has the kind " + kind);
+            default -> throw new MalformedBytesException("unknown request kind " + kind);
           };
         });
   }
@@ -255,7 +255,7 @@ final class AdminCodec {
                 new RemoteAnswer.Transferred(new TransferOutcome.Refused(Fields.readReason(input)));
             case TRANSFER_ABORTED ->
                 new RemoteAnswer.Transferred(new TransferOutcome.Aborted(Fields.readReason(input)));
-            default -> throw new MalformedBytesException("no answer has the kind " + kind);
+            default -> throw new MalformedBytesException("unknown response kind " + kind);
           };
         });
   }
@@ -446,7 +446,7 @@ final class AdminCodec {
       throw malformed;
     } catch (RuntimeException malformed) {
       throw new MalformedBytesException(
-          "no question or answer: " + malformed.getMessage(), malformed);
+          "neither a request nor a response: " + malformed.getMessage(), malformed);
     }
   }
 }

@@ -45,7 +45,7 @@ final class ChangeFailures {
       return of(change, Reason.INVALID, why);
     } else if (outcome instanceof Outcome.TooLarge limit) {
       String why =
-          "The members take commands of %d bytes. Set the same max-command-bytes everywhere."
+          "The members accept commands of at most %d bytes. Set the same max-command-bytes everywhere."
               .formatted(limit.limitBytes());
       return of(change, Reason.TOO_LARGE, why);
     }

@@ -128,9 +128,10 @@ final class OffsetCheck<T> {
                       .noneMatch(it -> lost.contains(it.upTo()) && it.upTo() < offset)) {
                     LOG.warn(
                         "The query of {} continues from an offset that partition {} of the journal"
-                            + " had not reached when it was restored or recovered. The reader may"
-                            + " have got events that are lost now, and may miss unconfirmed events"
-                            + " that a recovery has kept. Check its read model, or rebuild it.",
+                            + " had not reached when the partition was restored or recovered. The"
+                            + " query may have delivered events that are now lost. It may also skip"
+                            + " unconfirmed events that a recovery has kept. Check the read model,"
+                            + " or rebuild it.",
                         query.name(),
                         clients.all().indexOf(other));
                   }

@@ -85,7 +85,7 @@ class AbsentGroupsInSetsTest {
       assertThat(sets().get(0).notes())
           .singleElement()
           .asString()
-          .startsWith("table does not run, and has its backup of");
+          .startsWith("table does not run, and keeps its backup from");
 
       cluster.names().forEach(id -> deleteTable(entities, id));
       cluster.elapse(Duration.ofSeconds(2));

@@ -55,7 +55,7 @@ class DamagedStoreTest {
 
       assertThat(status(entities, "a").term()).isEqualTo(term);
       for (String name : cluster.names()) {
-        assertThat(reason(entities, name)).contains("is damaged", "goes on until");
+        assertThat(reason(entities, name)).contains("is damaged", "keeps running until");
         entities.await(entities.diary(name, "1").append(name));
       }
       assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("xabc");

@@ -257,7 +257,13 @@ class EntitiesOnRocksDbTest {
       for (ActorSystem<?> node : nodes) {
         Systems.await(
             "the member has found its damage, and goes on",
-            () -> member(node).status().toCompletableFuture().join().reason().contains("goes on"));
+            () ->
+                member(node)
+                    .status()
+                    .toCompletableFuture()
+                    .join()
+                    .reason()
+                    .contains("keeps running"));
       }
       for (ActorSystem<?> node : nodes) {
         await(new Diary(node, "new").append("x"));

@@ -134,7 +134,7 @@ public final class ArteryConnection implements AutoCloseable {
   public ProcessGroups groups(String member, Duration grace) {
     Located found = locate(member);
     if (found.groups().all().isEmpty()) {
-      throw notFound("the process at " + hostAndPort + " is a member of no group");
+      throw notFound("the process at " + hostAndPort + " is not a member of any group");
     }
     return new ProcessGroups(system, found.process(), found.groups(), requestTimeout, grace);
   }
@@ -214,7 +214,7 @@ public final class ArteryConnection implements AutoCloseable {
       String member, BackupDriver.Order order, BackupProgress progress) {
     Located found = locate(member);
     if (found.groups().all().isEmpty()) {
-      throw notFound("the process at " + hostAndPort + " is a member of no group");
+      throw notFound("the process at " + hostAndPort + " is not a member of any group");
     }
     return await(
         BackupDriver.write(system, found.process(), order, progress).toCompletableFuture(),

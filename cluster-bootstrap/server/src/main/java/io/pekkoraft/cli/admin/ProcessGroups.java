@@ -91,9 +91,9 @@ public final class ProcessGroups {
     Group elsewhere = all.get(wanted);
     if (elsewhere == null) {
       throw new IllegalArgumentException(
-          "there is no group "
+          "there is no group '"
               + wanted
-              + ", but "
+              + "'; the groups are "
               + GroupNames.brief(all.keySet())
               + (all.size() > GroupNames.FEW ? ". raft groups shows which need attention" : ""));
     }

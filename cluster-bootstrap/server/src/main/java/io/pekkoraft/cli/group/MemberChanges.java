@@ -56,7 +56,7 @@ public final class MemberChanges {
     }
     if (!application.idle().isEmpty()) {
       console.note(
-          ("no process that answers runs [%s], so %s stays in these groups if it is a member."
+          ("no reachable process runs [%s], so %s stays in these groups if it is a member."
                   + " Start these groups and repeat the command before you delete the node's data")
               .formatted(GroupNames.brief(application.idle()), id));
     }

@@ -45,7 +45,7 @@ public record HealthVerdict(Level level, String headline, String detail) {
       new HealthVerdict(
           Level.FAILING,
           "Stalled: writes fail",
-          "The leader has entries that wait, and has applied none of them for a second.");
+          "The leader has pending entries, but has applied none of them for a second.");
 
   /** Returns whether a write can succeed. */
   public boolean writable() {

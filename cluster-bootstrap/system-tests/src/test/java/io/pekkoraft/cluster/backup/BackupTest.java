@@ -238,7 +238,7 @@ class BackupTest {
 
     Path newest = Collections.max(files(backups));
     assertThat(restore(1, backups, newest, "--into", directory.resolve("b"), "--id", "b"))
-        .contains("are of the same group: name one of them");
+        .contains("are backups of the same group: name one of them");
     try (RandomAccessFile damaged = new RandomAccessFile(newest.toFile(), "rw")) {
       damaged.setLength(damaged.length() - 1);
     }

@@ -246,7 +246,7 @@ final class WalWriter {
         armIdleTimer();
       }
     } catch (NotWrittenException full) {
-      LOG.debug("Write-ahead log [{}] stays in its segment", storage.describe(), full);
+      LOG.debug("Write-ahead log [{}] cannot switch to a new segment", storage.describe(), full);
     } catch (IOException broken) {
       fail(broken);
     }
@@ -357,7 +357,7 @@ final class WalWriter {
     try {
       executors.background().execute(() -> housekeeping.runUnlessClosed(task));
     } catch (RejectedExecutionException executorIsGone) {
-      LOG.debug("Write-ahead log [{}]: nothing runs in the background", storage.describe());
+      LOG.debug("Write-ahead log [{}]: a background task could not be started", storage.describe());
     }
   }
 
@@ -443,7 +443,10 @@ final class WalWriter {
         log.mark();
       }
     } catch (NotWrittenException full) {
-      LOG.debug("Write-ahead log [{}] ends without a mark", storage.describe(), full);
+      LOG.debug(
+          "Write-ahead log [{}] could not write its final durability mark",
+          storage.describe(),
+          full);
     } finally {
       lock.unlock();
       log.close();
