@@ -93,8 +93,8 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the least valuable voter: a silent one, or else a witness, or else the least stable
-   * one.
+   * Returns the voter to demote. In order of priority, it chooses one that is silent, that is a
+   * witness, that is not a preferred leader, and that has been stable for the shortest time.
    */
   private static Optional<Member> toDemote(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {

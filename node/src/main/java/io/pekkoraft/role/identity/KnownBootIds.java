@@ -46,7 +46,10 @@ final class KnownBootIds {
   private long toldNanos;
 
   /**
-   * @param silentNanos a boot id counts as new after this much silence
+   * Records that a message with this boot id has arrived.
+   *
+   * @param silentNanos after this much silence, the boot id is treated as newly seen, unless its
+   *     run is known to have been alive after another had started
    */
   void heard(long bootId, long nowNanos, long silentNanos) {
     Run known = bootIds.get(bootId);
@@ -174,7 +177,7 @@ final class KnownBootIds {
    * Returns whether enough members agree that at most one process is left.
    *
    * @param own the boot ids that this member has seen recently
-   * @param areEnough tests whether the agreeing members rule out a majority for another process
+   * @param areEnough tests whether every possible majority includes this member or an agreeing one
    * @param freshNanos the age at which a report is ignored
    */
   boolean isOneProcess(

@@ -224,8 +224,8 @@ final class StoredMembers {
   }
 
   /**
-   * Drops the event's commands, which might not fit into the heap. They are kept only if logs are
-   * being collected.
+   * Returns the event without its commands, because a whole log might not fit into the heap. If the
+   * caller has asked for the logs' content, returns the event unchanged.
    */
   private JournalEvent kept(JournalEvent event) {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;

@@ -84,7 +84,7 @@ public final class GroupDirectory {
     return history.later();
   }
 
-  /** Whether no earlier member is known to have run here, so that the group may not exist yet. */
+  /** Whether this may be the group's first member here. If so, the group may not exist yet. */
   public boolean mayBeFirst() {
     return history.first();
   }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings under {@code pekko-raft.downing}, which {@code reference.conf} explains.
  *
- * <p>A member grants leases only if {@code downing.mode} says so, because a process that is not
- * configured for the Cluster does not know the Cluster's timeouts.
+ * <p>Granting node leases must be enabled with {@code downing.mode}. It requires the Cluster's
+ * timeouts, which only a process that is configured for the Cluster knows.
  *
  * @param group the name of the coordination group
  * @param interval how often a node reports

@@ -45,7 +45,9 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns the kind of gap needed if the operation imports items without their original offsets.
+   * Returns whether the operation gives new offsets to events or to durable states, or empty if it
+   * does neither. New offsets need an {@link OffsetGap}, so that queries reject the source's old
+   * offsets.
    */
   static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ImportEvents imported
@@ -91,7 +93,8 @@ final class MigrationWrites {
     if (change.generation() != lock.generation()) {
       return next.equals(lock) ? OperationResult.DONE : LOCKED;
     }
-    // If an earlier command has moved the clock, a query may be past the imported stamps.
+    // If an earlier command has advanced the partition's clock, a running query may already be
+    // past the offsets of the imported items, and would miss those items.
     boolean hasMoved = batch.micros() == 0 && counters.micros > 0;
     if (next.mode() == Mode.IMPORT && lock.mode() != Mode.IMPORT && (hasMoved || wasUsed())) {
       return new OperationResult(OperationResult.Code.CONFLICT, 0);

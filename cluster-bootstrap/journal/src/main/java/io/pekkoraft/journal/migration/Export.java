@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
-/** Copies the journal into empty plug-ins, and leaves the journal locked. */
+/**
+ * Copies the journal's data to other persistence plugins, whose stores must be empty. The journal
+ * stays locked afterwards.
+ */
 final class Export {
   private final MigrationRun run;
   private final MigrationPlan plan;

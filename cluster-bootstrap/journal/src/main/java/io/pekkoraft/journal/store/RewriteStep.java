@@ -10,8 +10,9 @@ import org.rocksdb.LiveFileMetaData;
  * The key range that a purge rewrites next. The range ends at a file boundary of the deepest level,
  * which has most of the data, so that no file of that level is rewritten twice.
  *
- * <p>A purge rewrites all files, because RocksDB cannot say which hold deleted values. The member
- * commits between the steps, because the last commit keeps the old files.
+ * <p>A purge rewrites all files, because RocksDB cannot say which hold deleted values. The store is
+ * committed between the steps to free disk space, because the replaced files stay on disk while the
+ * store's latest commit refers to them.
  *
  * @param last the last key of the step; null if the step reaches the end
  * @param bytes the size of the step's files in that level

@@ -100,7 +100,8 @@ class QueriesDuringImportTest {
   @Test
   void an_import_is_refused_after_a_query_has_advanced_the_clock_of_a_partition() {
     migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
-    // A refused recovery still moves the clock of its partition, and so makes the offset valid.
+    // The lock rejects this entity's recovery, but the command still advances the partition's
+    // clock. The query's offset is then no longer beyond the journal's end, so it is accepted.
     CompletionStage<Long> recovery =
         world.cluster.on("a", system -> QueryCluster.client(system).open(idIn(0)));
     assertThat(world.failureOf(recovery)).hasMessageContaining("locked");
