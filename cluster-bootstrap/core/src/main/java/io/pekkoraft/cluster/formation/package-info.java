@@ -6,7 +6,7 @@
  * <p>Each node sends the others its {@link io.pekkoraft.cluster.formation.Statement}, which says
  * who it is, which nodes it expects, and how far it has got. {@link
  * io.pekkoraft.cluster.formation.BootstrapDecider} contains the rules, and {@link
- * io.pekkoraft.cluster.formation.FormationActor} carries them out.
+ * io.pekkoraft.cluster.formation.StartProcedure} carries them out.
  */
 @NullMarked
 package io.pekkoraft.cluster.formation;
