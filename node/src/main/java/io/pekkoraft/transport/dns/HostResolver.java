@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves host names without caching, from the hosts file and DNS. The JVM's resolver caches
  * results for 30 seconds, so it is only the fallback. Blocks.
+ *
+ * <p>Netty's DNS resolver is not used, because it would add two modules whose versions must match
+ * an application's own Netty, and would still need an event loop and the fallback.
  */
 public final class HostResolver {
   private final File hosts;
