@@ -88,6 +88,8 @@
     <pekko.projection.version>1.0.0</pekko.projection.version>
     <hikari.version>5.1.0</hikari.version>
     <h2.version>2.4.240</h2.version>
+    <!-- Must equal the version that Micrometer depends on. -->
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <postgresql.version>42.7.8</postgresql.version>
     <jmh.version>1.37</jmh.version>

@@ -37,6 +37,12 @@
       <artifactId>jgroups-raft</artifactId>
       <version>${jgroups-raft.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>${hdrhistogram.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -55,7 +61,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>
-                awaitility,hamcrest,rocksdbjni,jgroups,jgroups-raft,
+                awaitility,hamcrest,HdrHistogram,rocksdbjni,jgroups,jgroups-raft,
                 pekko-persistence-jdbc_${scala.binary.version},slick_${scala.binary.version},slick-hikaricp_${scala.binary.version},
                 scala-reflect,HikariCP,postgresql,
                 pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},

@@ -10,6 +10,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ final class ClosedLoop {
   private final Load load;
   private final byte[] command;
   private final Semaphore free;
-  private final LatencyHistogram latency = new LatencyHistogram();
+  private final Histogram latency = new ConcurrentHistogram(3);
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
 
@@ -79,7 +81,7 @@ final class ClosedLoop {
 
   private void ended(long startNanos, @Nullable Object outcome) {
     if (isSuccess(outcome)) {
-      latency.record(System.nanoTime() - startNanos);
+      latency.recordValue(System.nanoTime() - startNanos);
       writes.incrementAndGet();
     } else if (failures.incrementAndGet() == 1) {
       System.err.println("a request was refused: " + outcome);

@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 
 /**
  * Measures a group of three embedded members, connected over loopback. Each has its own data
@@ -215,7 +216,7 @@ public final class ClusterBenchmark {
 
   private void describeMachine() throws IOException {
     OtherWork others = new OtherWork();
-    LatencyHistogram flushes = FlushProbe.run(options.directory());
+    Histogram flushes = FlushProbe.run(options.directory());
     OUT.printf(
         "%d cores, JDK %s, %s %s; a flush of 4 KiB takes %.2f ms (p99 %.2f); other work takes %s"
             + " of the CPU%n",
@@ -223,8 +224,8 @@ public final class ClusterBenchmark {
         System.getProperty("java.version"),
         System.getProperty("os.name"),
         System.getProperty("os.arch"),
-        flushes.millis(0.5),
-        flushes.millis(0.99),
+        flushes.getValueAtPercentile(50) / 1e6,
+        flushes.getValueAtPercentile(99) / 1e6,
         percent(others.share()));
   }
 

@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /** Measures how long a disk takes to flush a small write to a preallocated file. */
 final class FlushProbe {
@@ -15,9 +17,9 @@ final class FlushProbe {
   private FlushProbe() {}
 
   /** Writes and flushes for a second. */
-  static LatencyHistogram run(Path directory) throws IOException {
+  static Histogram run(Path directory) throws IOException {
     Path path = directory.resolve("probe");
-    LatencyHistogram flushes = new LatencyHistogram();
+    Histogram flushes = new ConcurrentHistogram(3);
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       file.write(new byte[WRITES * WRITE_BYTES]);
       file.getChannel().force(true);
@@ -27,7 +29,7 @@ final class FlushProbe {
         file.getChannel()
             .write(ByteBuffer.allocate(WRITE_BYTES), (long) (i % WRITES) * WRITE_BYTES);
         file.getChannel().force(false);
-        flushes.record(System.nanoTime() - start);
+        flushes.recordValue(System.nanoTime() - start);
       }
     } finally {
       Files.deleteIfExists(path);

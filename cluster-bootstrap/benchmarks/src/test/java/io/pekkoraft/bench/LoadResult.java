@@ -2,6 +2,7 @@ package io.pekkoraft.bench;
 
 import java.util.Arrays;
 import java.util.Locale;
+import org.HdrHistogram.Histogram;
 
 /**
  * The measurements of one load.
@@ -18,15 +19,15 @@ record LoadResult(
     double p999Millis,
     double maxMillis) {
 
-  static LoadResult of(long writes, long failures, double seconds, LatencyHistogram latency) {
+  static LoadResult of(long writes, long failures, double seconds, Histogram latency) {
     return new LoadResult(
         writes,
         failures,
         seconds,
-        latency.millis(0.5),
-        latency.millis(0.99),
-        latency.millis(0.999),
-        latency.maxMillis());
+        latency.getValueAtPercentile(50) / 1e6,
+        latency.getValueAtPercentile(99) / 1e6,
+        latency.getValueAtPercentile(99.9) / 1e6,
+        latency.getMaxValue() / 1e6);
   }
 
   /** Adds a load that ran at the same time. Each latency is the worse of the two. */

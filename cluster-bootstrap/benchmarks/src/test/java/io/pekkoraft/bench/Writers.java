@@ -8,6 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -31,7 +33,7 @@ final class Writers {
 
   private static final class Round {
     final long startNanos = System.nanoTime();
-    final LatencyHistogram latency = new LatencyHistogram();
+    final Histogram latency = new ConcurrentHistogram(3);
     final AtomicLong writes = new AtomicLong();
     final CountDownLatch writing;
     final Load load;
@@ -109,7 +111,7 @@ final class Writers {
   private void persisted(String id, long sentNanos) {
     Round present = round;
     long now = System.nanoTime();
-    present.latency.record(now - sentNanos);
+    present.latency.recordValue(now - sentNanos);
     present.writes.incrementAndGet();
     if (now - present.startNanos < TimeUnit.MILLISECONDS.toNanos(present.load.millis())) {
       send(id, now);
