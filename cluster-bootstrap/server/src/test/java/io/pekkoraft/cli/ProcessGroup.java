@@ -4,6 +4,7 @@ import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.ProcessSet;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +27,7 @@ final class ProcessGroup implements AutoCloseable {
   private final Path directory;
   private final Map<String, Integer> ports = new LinkedHashMap<>();
   private final Map<String, NodeClient> clients = new LinkedHashMap<>();
-  private final Map<String, ChildNode> running = new LinkedHashMap<>();
-  private final List<ChildNode> all = new ArrayList<>();
+  private final ProcessSet<String, ChildNode> running = new ProcessSet<>(ChildNode::kill);
   private final ConcurrentLinkedQueue<String> output = new ConcurrentLinkedQueue<>();
 
   ProcessGroup(Path directory) throws IOException {
@@ -80,25 +80,26 @@ final class ProcessGroup implements AutoCloseable {
   }
 
   void start(String id) throws IOException {
-    running.put(id, start(id, configuration(), data(id)));
+    running.put(id, launch(id, configuration(), data(id)));
   }
 
   /** Starts a node, which need not belong to this group. */
   ChildNode start(String id, Path configuration, Path data) throws IOException {
-    ChildNode child =
-        ChildNode.start(id, configuration, data, "160m", line -> output.add(id + " | " + line));
-    all.add(child);
-    return child;
+    return running.add(launch(id, configuration, data));
+  }
+
+  private ChildNode launch(String id, Path configuration, Path data) throws IOException {
+    return ChildNode.start(id, configuration, data, "160m", line -> output.add(id + " | " + line));
   }
 
   /** Kills a node like {@code kill -9}. */
   void kill(String id) {
-    Objects.requireNonNull(running.remove(id)).kill();
+    running.end(id);
   }
 
   /** Stops a node gracefully, and returns its exit code. */
   int stop(String id) throws InterruptedException {
-    ChildNode child = Objects.requireNonNull(running.remove(id));
+    ChildNode child = running.remove(id);
     child.stop();
     return child.awaitEnd(STOP_TIMEOUT);
   }
@@ -118,11 +119,11 @@ final class ProcessGroup implements AutoCloseable {
 
   private Optional<String> leader() {
     List<String> leaders =
-        running.keySet().stream()
+        running.ids().stream()
             .map(id -> client(id).status().map(NodeStatus::leader).orElse(""))
             .distinct()
             .toList();
-    return leaders.size() == 1 && running.containsKey(leaders.get(0))
+    return leaders.size() == 1 && running.has(leaders.get(0))
         ? Optional.of(leaders.get(0))
         : Optional.empty();
   }
@@ -134,6 +135,6 @@ final class ProcessGroup implements AutoCloseable {
 
   @Override
   public void close() {
-    all.forEach(ChildNode::kill);
+    running.endAll();
   }
 }

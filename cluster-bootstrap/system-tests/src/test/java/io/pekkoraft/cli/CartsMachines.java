@@ -3,6 +3,7 @@ package io.pekkoraft.cli;
 import static java.util.stream.Collectors.joining;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.ProcessSet;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
@@ -10,9 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 
 /**
  * Runs the nodes a to d of {@code examples/carts}, with four journal partitions. It sets the
@@ -25,7 +23,8 @@ final class CartsMachines {
   private final int httpPort = FreePorts.takeConsecutive(IDS.size());
   private final int managementPort = FreePorts.takeConsecutive(IDS.size());
   private final CartsClient management = new CartsClient(managementPort);
-  private final Map<String, RunningProgram> running = new TreeMap<>();
+  private final ProcessSet<String, RunningProgram> running =
+      new ProcessSet<>(RunningProgram::close);
 
   CartsClient client() {
     return new CartsClient(httpPort);
@@ -70,21 +69,20 @@ final class CartsMachines {
 
   /** Returns the indexes of the running nodes, for use with {@link CartsClient}. */
   List<Integer> numbers() {
-    return running.keySet().stream().map(IDS::indexOf).toList();
+    return running.ids().stream().map(IDS::indexOf).toList();
   }
 
   Collection<RunningProgram> processes() {
-    return running.values();
+    return running.current();
   }
 
   void kill(String id) {
-    Objects.requireNonNull(running.remove(id)).close();
+    running.end(id);
   }
 
   void killAll() {
     processes().forEach(RunningProgram::kill);
-    processes().forEach(RunningProgram::close);
-    running.clear();
+    running.ids().forEach(running::end);
   }
 
   String logs() {

@@ -3,6 +3,7 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.ProcessSet;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
@@ -33,8 +34,8 @@ final class CartsPods implements AutoCloseable {
   private final int httpPort = FreePorts.take();
   private final int managementPort = FreePorts.take();
   private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
-  private final Map<Integer, RunningProgram> running = new HashMap<>();
-  private final List<RunningProgram> all = new ArrayList<>();
+  private final ProcessSet<Integer, RunningProgram> running =
+      new ProcessSet<>(RunningProgram::close);
   private final CartsClient management = clientOf(managementPort);
   private final List<String> libraries = new ArrayList<>();
   private final List<String> settings = new ArrayList<>();
@@ -87,7 +88,7 @@ final class CartsPods implements AutoCloseable {
 
   /** Starts a pod with another command, whose JVM gets the application's options. */
   void start(int pod, String command) {
-    addresses.put(pod, "127.0.1." + (10 + all.size()));
+    addresses.put(pod, "127.0.1." + (10 + running.started().size()));
     Map<String, String> fields =
         Map.of(
             "metadata.name",
@@ -123,7 +124,6 @@ final class CartsPods implements AutoCloseable {
             .logTo(volumes.resolve("carts-%d-at-%s.log".formatted(pod, address(pod))))
             .start();
     running.put(pod, process);
-    all.add(process);
   }
 
   void startReady(List<Integer> pods) {
@@ -132,7 +132,7 @@ final class CartsPods implements AutoCloseable {
   }
 
   RunningProgram process(int pod) {
-    return Objects.requireNonNull(running.get(pod));
+    return running.get(pod);
   }
 
   /** Ends the pods at the same time, each with a coordinated shutdown. */
@@ -210,12 +210,12 @@ final class CartsPods implements AutoCloseable {
 
   /** Returns the logs of all pods, including those that have ended. */
   String logs() {
-    return String.join("\n", all.stream().map(RunningProgram::output).toList());
+    return String.join("\n", running.started().stream().map(RunningProgram::output).toList());
   }
 
   @Override
   public void close() {
-    all.forEach(RunningProgram::close);
+    running.endAll();
     service.close();
   }
 }

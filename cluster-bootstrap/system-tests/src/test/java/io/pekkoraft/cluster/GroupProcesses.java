@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -49,7 +49,7 @@ final class GroupProcesses implements AutoCloseable {
   private final Path directory;
   private final Kind kind;
   private final List<Integer> ports = FreePorts.take(IDS.size() + 1);
-  private final List<ChildProcess> started = new ArrayList<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final List<Running> members = new ArrayList<>();
 
   GroupProcesses(Path directory, Kind kind) throws IOException {
@@ -144,10 +144,7 @@ final class GroupProcesses implements AutoCloseable {
 
   private Running start(Class<?> main, String name, int port, List<String> listed, String node)
       throws IOException {
-    String addresses =
-        listed.stream()
-            .map(id -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(id, port(id)))
-            .collect(Collectors.joining(", "));
+    String addresses = ChildProcesses.members(listed, this::port);
     String configuration =
         """
         include classpath("pekko-raft-application.conf")
@@ -166,8 +163,7 @@ final class GroupProcesses implements AutoCloseable {
             List.of(configuration),
             directory.resolve(name + ".log"),
             report -> answers.add(report.number(0)));
-    started.add(process);
-    return new Running(process, answers);
+    return new Running(processes.put(name, process), answers);
   }
 
   private int port(String id) {
@@ -176,6 +172,6 @@ final class GroupProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    started.forEach(ChildProcess::end);
+    processes.endAll();
   }
 }

@@ -3,9 +3,7 @@ package io.pekkoraft.failover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parent process's handle to a {@link SingletonNode}, valid across restarts of the node. Read
@@ -17,8 +15,8 @@ public final class NodeProcess {
   private final Path log;
   private final Board board;
   private final BiConsumer<NodeProcess, Report> others;
+  private final ChildProcesses processes;
 
-  private @Nullable ChildProcess child;
   private boolean ready;
   private String answeredBy = "";
   private long answeredNanos;
@@ -37,12 +35,14 @@ public final class NodeProcess {
       List<String> wrapper,
       Path log,
       Board board,
-      BiConsumer<NodeProcess, Report> others) {
+      BiConsumer<NodeProcess, Report> others,
+      ChildProcesses processes) {
     this.arguments = arguments;
     this.wrapper = wrapper;
     this.log = log;
     this.board = board;
     this.others = others;
+    this.processes = processes;
   }
 
   public void start() throws IOException {
@@ -53,13 +53,14 @@ public final class NodeProcess {
           complete = false;
           leads = false;
         });
-    child =
+    processes.put(
+        id(),
         ChildProcess.start(
             wrapper,
             SingletonNode.class,
             arguments.words(),
             log,
-            report -> board.change(() -> onReport(report)));
+            report -> board.change(() -> onReport(report))));
   }
 
   private void onReport(Report report) {
@@ -80,13 +81,9 @@ public final class NodeProcess {
     }
   }
 
-  boolean started() {
-    return child != null;
-  }
-
   /** Returns the node's current process. */
   public ChildProcess child() {
-    return Objects.requireNonNull(child, "not started");
+    return processes.get(id());
   }
 
   public void tell(String line) {

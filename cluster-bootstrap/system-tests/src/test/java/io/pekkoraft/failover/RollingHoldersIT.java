@@ -7,12 +7,10 @@ import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +30,7 @@ class RollingHoldersIT {
   private static final List<String> HELD = List.of("lock", "latch");
 
   private final List<Integer> ports = FreePorts.take(IDS.size());
-  private final Map<String, ChildProcess> processes = new HashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
 
   /** The time of the latest report, keyed by process id and report kind. */
   private final Map<String, Long> reported = new ConcurrentHashMap<>();
@@ -42,7 +40,7 @@ class RollingHoldersIT {
 
   @AfterEach
   void stop() {
-    processes.values().forEach(ChildProcess::end);
+    processes.endAll();
   }
 
   @Test
@@ -55,7 +53,7 @@ class RollingHoldersIT {
     for (String id : IDS) {
       String next = IDS.get((IDS.indexOf(id) + 1) % IDS.size());
       long signalled = System.nanoTime();
-      process(id).terminate();
+      processes.get(id).terminate();
       for (String held : HELD) {
         long got = take(next, "got-" + held);
         Duration took = Duration.ofNanos(got - signalled);
@@ -65,7 +63,7 @@ class RollingHoldersIT {
             .isBetween(Duration.ZERO, Duration.ofSeconds(1));
         assertThat(got - take(id, "lost-" + held)).as("the old holder lost it first").isPositive();
       }
-      process(id).awaitEnd(Waiting.PATIENCE);
+      processes.get(id).awaitEnd(Waiting.PATIENCE);
       start(id);
       stand(id);
     }
@@ -84,7 +82,7 @@ class RollingHoldersIT {
 
   private void stand(String id) {
     take(id, "ready");
-    process(id).tell("stand");
+    processes.get(id).tell("stand");
     take(id, "queued");
   }
 
@@ -95,15 +93,8 @@ class RollingHoldersIT {
     return Objects.requireNonNull(reported.remove(key));
   }
 
-  private ChildProcess process(String id) {
-    return Objects.requireNonNull(processes.get(id));
-  }
-
   private String configuration(String id) {
-    String members =
-        IDS.stream()
-            .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
-            .collect(Collectors.joining(", "));
+    String members = ChildProcesses.members(IDS, this::port);
     return """
     include classpath("pekko-raft-application.conf")
     pekko.actor.provider = remote

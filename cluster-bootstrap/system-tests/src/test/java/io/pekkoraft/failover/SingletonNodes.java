@@ -25,6 +25,7 @@ public final class SingletonNodes implements AutoCloseable {
 
   private final Board board;
   private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private long asked;
 
   /**
@@ -50,7 +51,7 @@ public final class SingletonNodes implements AutoCloseable {
           new NodeArguments(variant, id, members, directory.resolve(id).toString(), resource);
       Path log = directory.resolve(id + ".log");
       List<String> starter = wrappers.getOrDefault(id, List.of());
-      nodes.put(id, new NodeProcess(arguments, starter, log, board, others));
+      nodes.put(id, new NodeProcess(arguments, starter, log, board, others, processes));
     }
   }
 
@@ -185,10 +186,6 @@ public final class SingletonNodes implements AutoCloseable {
   /** Kills all processes and waits for them to exit. */
   @Override
   public void close() {
-    for (NodeProcess node : all()) {
-      if (node.started()) {
-        node.child().end();
-      }
-    }
+    processes.endAll();
   }
 }

@@ -1,10 +1,10 @@
 package io.pekkoraft.largestate;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
@@ -22,7 +22,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs three founders and a newcomer as processes, with a round-trip time of 10 ms between them.
@@ -55,6 +54,7 @@ final class LargeGroup implements AutoCloseable {
   private final StateKind kind;
   private final List<String> options;
   private final ChildProcess links;
+  private final ChildProcesses processes = new ChildProcesses();
   private final BareFlushes flushes;
   private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
   final List<Member> founders = List.of(new Member("a"), new Member("b"), new Member("c"));
@@ -105,7 +105,7 @@ final class LargeGroup implements AutoCloseable {
   }
 
   List<Member> running() {
-    return all().filter(member -> member.process != null).toList();
+    return all().filter(member -> processes.has(member.id)).toList();
   }
 
   private Stream<Member> all() {
@@ -199,21 +199,21 @@ final class LargeGroup implements AutoCloseable {
     private final int transportPort = FreePorts.take();
     private final int delayedPort = FreePorts.take();
     private final BlockingQueue<Report> answers = new LinkedBlockingQueue<>();
-    private @Nullable ChildProcess process;
 
     private Member(String id) {
       this.id = id;
     }
 
     void start() throws IOException {
-      process =
+      processes.put(
+          id,
           ChildProcess.start(
               equals(newcomer) ? LOW_PRIORITY : List.of(),
               options,
               LargeStateMember.class,
               List.of(kind.name(), disk().resolve(id + ".state").toString(), settings()),
               log(),
-              report -> (report.kind().equals("answer") ? answers : reports).add(report));
+              report -> (report.kind().equals("answer") ? answers : reports).add(report)));
     }
 
     private Path disk() {
@@ -240,8 +240,7 @@ final class LargeGroup implements AutoCloseable {
 
     /** Acts like {@code kill -9}. */
     void kill() {
-      requireNonNull(process).end();
-      process = null;
+      processes.end(id);
     }
 
     Status status() throws InterruptedException {
@@ -313,7 +312,7 @@ final class LargeGroup implements AutoCloseable {
     }
 
     private Report ask(String question) throws InterruptedException {
-      ChildProcess asked = requireNonNull(process);
+      ChildProcess asked = processes.get(id);
       asked.tell(question);
       long end = System.nanoTime() + PATIENCE.toNanos();
       while (asked.isAlive() && System.nanoTime() - end < 0) {

@@ -4,6 +4,7 @@ import io.pekkoraft.bootstrap.Main;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.torture.Namespaces;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -39,7 +40,7 @@ public final class MemberProcesses implements AutoCloseable {
   private final List<String> httpHosts = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
   private final List<Integer> httpPorts = new ArrayList<>();
-  private final @Nullable ChildProcess[] processes;
+  private final ChildProcesses processes = new ChildProcesses();
 
   /**
    * Writes the configurations, but starts no process.
@@ -61,7 +62,6 @@ public final class MemberProcesses implements AutoCloseable {
     this.founders = founders;
     this.directory = directory;
     this.network = network;
-    this.processes = new ChildProcess[ids.size()];
     List<Integer> free = FreePorts.take(2 * ids.size());
     for (int i = 0; i < ids.size(); i++) {
       hosts.add(network == null ? LOOPBACK : Namespaces.hostName(ids.get(i)));
@@ -179,14 +179,15 @@ public final class MemberProcesses implements AutoCloseable {
   public void start(int node, List<String> further) throws IOException {
     List<String> options = new ArrayList<>(SHORT_LIVED);
     options.addAll(further);
-    processes[node] =
+    processes.put(
+        id(node),
         ChildProcess.start(
             around(node),
             options,
             Main.class,
             List.of("--config", configuration(node).toString()),
             log(node),
-            report -> {});
+            report -> {}));
   }
 
   long pid(int node) {
@@ -198,7 +199,7 @@ public final class MemberProcesses implements AutoCloseable {
   }
 
   private ChildProcess process(int node) {
-    return Objects.requireNonNull(processes[node]);
+    return processes.get(id(node));
   }
 
   /** Stops a node gracefully, and waits for it to exit. */
@@ -270,10 +271,6 @@ public final class MemberProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    for (ChildProcess process : processes) {
-      if (process != null) {
-        process.end();
-      }
-    }
+    processes.endAll();
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.failover.busy;
 
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.busy.BusyNode.Stage;
 import io.pekkoraft.failover.busy.WorkLog.Counts;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Three {@link BusyNode} processes, each of which sends 25 jobs a second. Both singletons begin on
@@ -33,7 +32,7 @@ public final class BusyCluster implements AutoCloseable {
 
   private final Path directory;
   private final List<Integer> ports = FreePorts.take(3);
-  private final Map<String, ChildProcess> processes = new ConcurrentHashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final Set<String> up = ConcurrentHashMap.newKeySet();
   private final Set<String> ledAsAsked = ConcurrentHashMap.newKeySet();
   private final Set<String> sending = new HashSet<>();
@@ -68,10 +67,7 @@ public final class BusyCluster implements AutoCloseable {
   }
 
   private void launch(String id, String seed, String classPath) throws IOException {
-    String members =
-        IDS.stream()
-            .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
-            .collect(Collectors.joining(", "));
+    String members = ChildProcesses.members(IDS, this::port);
     String settings =
         """
         include classpath("pekko-raft-application.conf")
@@ -170,13 +166,13 @@ public final class BusyCluster implements AutoCloseable {
         .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> {
-              processes.values().forEach(process -> process.tell("lead " + id));
+              processes.tellAll("lead " + id);
               return ledAsAsked.containsAll(IDS);
             });
   }
 
   ChildProcess process(String id) {
-    return Objects.requireNonNull(processes.get(id));
+    return processes.get(id);
   }
 
   void awaitEnd(String id) {
@@ -212,6 +208,6 @@ public final class BusyCluster implements AutoCloseable {
   @Override
   public void close() {
     load.shutdownNow();
-    processes.values().forEach(ChildProcess::end);
+    processes.endAll();
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class ShardedCluster implements AutoCloseable {
   private final Path directory;
   private final int shards;
   private final int projections;
-  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final Map<String, View> views = new ConcurrentHashMap<>();
   private final Map<String, Long> sweptNanos = new ConcurrentHashMap<>();
   private final Map<String, Projecting> projecting = new ConcurrentHashMap<>();
@@ -120,7 +121,7 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   ChildProcess process(String id) {
-    return Objects.requireNonNull(processes.get(id));
+    return processes.get(id);
   }
 
   /** How many processes have ended, and were started again. */
@@ -158,7 +159,7 @@ final class ShardedCluster implements AutoCloseable {
 
   void writeEvery(int millis) {
     writeEveryMillis = millis;
-    processes.values().forEach(process -> process.tell("write " + millis + " " + openWrites));
+    processes.tellAll("write " + millis + " " + openWrites);
   }
 
   private String hostAndPort(String id, String hostKey) {
@@ -167,7 +168,7 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   private void start(String id) throws IOException {
-    boolean again = processes.containsKey(id);
+    boolean again = processes.has(id);
     restarts += again ? 1 : 0;
     List<String> voters = ids().subList(0, VOTERS);
     // A restarted node is not its own seed, or a new Cluster could hide the loss of the first.
@@ -280,7 +281,7 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   List<String> running() {
-    return processes.keySet().stream().filter(id -> process(id).isAlive()).toList();
+    return processes.ids().stream().filter(id -> process(id).isAlive()).toList();
   }
 
   private View view(String id) {
@@ -325,12 +326,12 @@ final class ShardedCluster implements AutoCloseable {
   /** Starts each process that is not running, until all form one Cluster and reach every entity. */
   void settle() throws IOException, InterruptedException {
     for (int attempt = 0; attempt < 2 * addresses.size(); attempt++) {
-      if (!processes.isEmpty() && ids().stream().noneMatch(this::hasJoined)) {
+      if (!processes.ids().isEmpty() && ids().stream().noneMatch(this::hasJoined)) {
         throw new IllegalStateException(
             "The Cluster has no node left. The logs are in " + directory);
       }
       for (String id : ids()) {
-        if (!processes.containsKey(id) || !process(id).isAlive()) {
+        if (!processes.has(id) || !process(id).isAlive()) {
           start(id);
         }
       }
@@ -441,7 +442,6 @@ final class ShardedCluster implements AutoCloseable {
   /** Kills all processes. A later {@link #settle} forms a new Cluster with the same data. */
   @Override
   public void close() {
-    processes.values().forEach(ChildProcess::end);
-    processes.clear();
+    processes.ids().forEach(processes::end);
   }
 }

@@ -8,7 +8,7 @@ import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
-import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.testing.Waiting;
@@ -61,14 +61,14 @@ class LostDisksIT {
   Path directory;
 
   private final List<Integer> ports = FreePorts.take(ALL.length());
-  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
   private final Map<String, Path> homes = new TreeMap<>();
   private int starts;
 
   @AfterEach
   void stop() {
-    kill(String.join("", processes.keySet()));
+    processes.kill(processes.ids(), PATIENCE);
   }
 
   @Test
@@ -245,27 +245,16 @@ class LostDisksIT {
       Path own = Objects.requireNonNull(homes.get(id));
       String config =
           SETTINGS.formatted(ports.get(ALL.indexOf(id)), id, own.resolve("data"), members);
-      processes.put(
-          id,
-          ChildProcess.start(
-              List.of("env", "ROCKSDB_SHAREDLIB_DIR=" + own),
-              List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
-              LostDisksProcess.class,
-              List.of(config + settings),
-              own.resolve("log"),
-              reports::add));
+      processes.startJournal(id, LostDisksProcess.class, config + settings, own, reports::add);
     }
   }
 
   private void kill(String ids) {
-    List<ChildProcess> killed =
-        each(ids).stream().map(id -> Objects.requireNonNull(processes.remove(id))).toList();
-    killed.forEach(ChildProcess::kill);
-    killed.forEach(process -> process.awaitEnd(PATIENCE));
+    processes.kill(each(ids), PATIENCE);
   }
 
   private String ask(String id, String line) throws InterruptedException {
-    Objects.requireNonNull(processes.get(id)).tell(line);
+    processes.get(id).tell(line);
     Report answer = reports.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(answer)
         .as("the answer of %s; see %s", id, directory)

@@ -4,7 +4,7 @@ import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.testing.Waiting;
@@ -14,9 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,15 +49,12 @@ class PlacementIT {
   Path directory;
 
   private final List<Integer> ports = FreePorts.take(ALL.length());
-  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
 
   @AfterEach
   void stop() {
-    for (ChildProcess process : processes.values()) {
-      process.kill();
-      process.awaitEnd(PATIENCE);
-    }
+    processes.kill(processes.ids(), PATIENCE);
   }
 
   @Test
@@ -111,21 +105,13 @@ class PlacementIT {
     String config =
         SETTINGS.formatted(
             ports.get(ALL.indexOf(id)), id, own.resolve("data"), members, !listed.equals("abc"));
-    processes.put(
-        id,
-        ChildProcess.start(
-            List.of("env", "ROCKSDB_SHAREDLIB_DIR=" + own),
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
-            PlacedProcess.class,
-            List.of(config),
-            own.resolve("log"),
-            reports::add));
+    processes.startJournal(id, PlacedProcess.class, config, own, reports::add);
   }
 
   private List<Report> tell(String ids, String line) throws InterruptedException {
     List<Report> answers = new ArrayList<>();
     for (String id : each(ids)) {
-      Objects.requireNonNull(processes.get(id)).tell(line);
+      processes.get(id).tell(line);
       Report answer = reports.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       assertThat(answer)
           .as("the answer of %s; see %s", id, directory)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.local.RecoverTool;
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,9 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +50,7 @@ class ReplacedJournalIT {
   Path directory;
 
   private final List<Integer> ports = FreePorts.take(ALL.length());
-  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
 
   @BeforeEach
@@ -65,7 +62,7 @@ class ReplacedJournalIT {
 
   @AfterEach
   void stop() {
-    kill(String.join("", processes.keySet()));
+    processes.kill(processes.ids(), PATIENCE);
   }
 
   @Test
@@ -112,15 +109,12 @@ class ReplacedJournalIT {
       String member =
           "pekko-raft.node { id = %s, data-dir = \"%s\" }"
               .formatted(id, own.resolve(dataDirectory));
-      processes.put(
+      processes.startJournal(
           id,
-          ChildProcess.start(
-              List.of("env", "ROCKSDB_SHAREDLIB_DIR=" + own),
-              List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
-              DiaryProcess.class,
-              List.of(SETTINGS.formatted(port(id), members) + (id.equals("d") ? "" : member)),
-              own.resolve("log"),
-              reports::add));
+          DiaryProcess.class,
+          SETTINGS.formatted(port(id), members) + (id.equals("d") ? "" : member),
+          own,
+          reports::add);
     }
     for (String id : each(ids)) {
       ask(id, "ready");
@@ -132,15 +126,11 @@ class ReplacedJournalIT {
   }
 
   private void kill(String ids) {
-    for (String id : each(ids)) {
-      ChildProcess process = Objects.requireNonNull(processes.remove(id));
-      process.kill();
-      process.awaitEnd(PATIENCE);
-    }
+    each(ids).forEach(id -> processes.kill(List.of(id), PATIENCE));
   }
 
   private String ask(String id, String line) throws InterruptedException {
-    Objects.requireNonNull(processes.get(id)).tell(line);
+    processes.get(id).tell(line);
     Report answer = reports.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(answer)
         .as("the answer of %s to '%s'; see %s", id, line, directory)
