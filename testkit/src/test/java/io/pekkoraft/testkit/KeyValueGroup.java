@@ -6,7 +6,7 @@ import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.ReplyHandler;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
@@ -53,7 +53,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
 
   @Override
   public void ask(
-      SimulatedMember node, KeyValueRequest request, Duration timeout, Callback callback) {
+      SimulatedMember node, KeyValueRequest request, Duration timeout, ReplyHandler callback) {
     Operation[] operation = new Operation[1];
     operation[0] =
         simulation

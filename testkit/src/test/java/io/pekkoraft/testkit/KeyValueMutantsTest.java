@@ -8,7 +8,7 @@ import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.KeyValueSwarm.Variant;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Asker;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.ReplyHandler;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
@@ -76,7 +76,7 @@ class KeyValueMutantsTest {
       Asker<SimulatedMember> honest,
       SimulatedMember node,
       KeyValueRequest request,
-      Callback callback) {
+      ReplyHandler callback) {
     if (request instanceof KeyValueRequest.Get && node.isRunning()) {
       KeyValueMachine machine = KeyValueGroup.machineOf(node);
       callback.onOutcome(
@@ -100,7 +100,7 @@ class KeyValueMutantsTest {
       Asker<SimulatedMember> honest,
       SimulatedMember node,
       KeyValueRequest request,
-      Callback callback) {
+      ReplyHandler callback) {
     honest.ask(
         node,
         request,

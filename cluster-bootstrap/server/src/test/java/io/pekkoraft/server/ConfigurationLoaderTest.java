@@ -102,7 +102,7 @@ class ConfigurationLoaderTest {
           http-port = 8081     | htpp-port = 8081               | unknown key 'htpp-port'
           id = b               | id = a                         | 'a' is listed twice
           "127.0.0.1", port = 2552 | "two words", port = 2552   | is not a host
-          pekko-raft.node {    | pekko-raft.max-command-bytes = 64 KiB\\npekko-raft.node { max-value-bytes = 64 KiB | needs commands of 66052, and pekko-raft.max-command-bytes allows 65536
+          pekko-raft.node {    | pekko-raft.max-command-bytes = 64 KiB\\npekko-raft.node { max-value-bytes = 64 KiB | need commands of 66052, and pekko-raft.max-command-bytes allows 65536
           id = a               | id = a, max-value-bytes = 2MiB | pekko-raft.node.max-value-bytes is 2097152 bytes, must be from 1 to 1048576
           id = a               | id = a, http.keep-idempotency-keys = 0s | keep-idempotency-keys is 0 milliseconds, must be from 1 second to 365 days
           id = a               | id = a, http.keep-idempotency-keys = -1m | must be from 1 second

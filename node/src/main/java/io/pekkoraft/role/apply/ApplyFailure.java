@@ -168,7 +168,7 @@ final class ApplyFailure {
     }
     if (cause instanceof StoreNotOpenedException) {
       return "fix the problem that prevents the store from opening, and restart this member. No"
-                 + " command is at fault";
+          + " command is at fault";
     }
     if (needsOperator) {
       return "restart this member with a state machine that supports that version";
@@ -176,7 +176,7 @@ final class ApplyFailure {
     if (cause instanceof StateLostException) {
       return node.state().configuration().others(node.self()).isEmpty()
           ? "no other member has the state: put back a store that belongs to this log, or run"
-                + " bin/raft recover on the data directory that belongs to this store"
+              + " bin/raft recover on the data directory that belongs to this store"
           : "this member waits for a snapshot from another member";
     }
     return wasRestoring

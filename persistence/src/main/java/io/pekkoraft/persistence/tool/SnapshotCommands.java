@@ -45,7 +45,7 @@ final class SnapshotCommands {
           snapshot.newer()
               ? ""
               : ". The node skips it, and uses an older snapshot if there is one. To see the"
-                    + " consequences, verify the whole data directory");
+                  + " consequences, verify the whole data directory");
     }
     if (damaged.stream().anyMatch(Snapshot::newer)) {
       return LogTool.NEWER_FORMAT;

@@ -7,7 +7,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
-import io.pekkoraft.testkit.keyvalue.KeyValueClients.Callback;
+import io.pekkoraft.testkit.keyvalue.KeyValueClients.ReplyHandler;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -75,7 +75,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   }
 
   @Override
-  public void ask(String member, KeyValueRequest request, Duration timeout, Callback callback) {
+  public void ask(String member, KeyValueRequest request, Duration timeout, ReplyHandler callback) {
     if (!isRunning(member)) {
       schedule(0, () -> callback.onOutcome(new Outcome.NoLeader("nobody is there"), null));
       return;
@@ -134,11 +134,11 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private final class PendingRequest {
     private final Machine machine;
     private final @Nullable MachineBoot boot;
-    private final Callback callback;
+    private final ReplyHandler callback;
     private final long askedNanos = world.nowNanos();
     private boolean answered;
 
-    PendingRequest(Machine machine, Callback callback) {
+    PendingRequest(Machine machine, ReplyHandler callback) {
       this.machine = machine;
       this.boot = machine.boot();
       this.callback = callback;

@@ -35,7 +35,7 @@ public final class KeyValueClients<M> {
     void schedule(long nanos, Runnable what);
 
     /** Sends a request to a member. */
-    void ask(M member, KeyValueRequest request, Duration timeout, Callback callback);
+    void ask(M member, KeyValueRequest request, Duration timeout, ReplyHandler callback);
 
     /** Optionally reads and checks a key in a member's local state. */
     default void look(M member, String key) {}
@@ -43,11 +43,11 @@ public final class KeyValueClients<M> {
 
   /** Sends a request. Tests wrap it to inject client bugs. */
   public interface Asker<M> {
-    void ask(M member, KeyValueRequest request, Callback callback);
+    void ask(M member, KeyValueRequest request, ReplyHandler callback);
   }
 
   /** Receives the outcome of an attempt. */
-  public interface Callback {
+  public interface ReplyHandler {
     /**
      * @param reply the decoded result, or null unless the outcome is committed
      */

@@ -87,17 +87,17 @@ final class SecondGroup {
 
   static String whyItWaits(RaftStatus own, NodeId teller, GroupIdentity other) {
     return ("this member has stopped serving %s, because '%s' says that it belongs to another group"
-                + " of this name, %s. This member returns to that group once a majority of that"
-                + " group has contacted it. If that group was abandoned, stop its members and empty"
-                + " their data directories, then start this process again")
+            + " of this name, %s. This member returns to that group once a majority of that"
+            + " group has contacted it. If that group was abandoned, stop its members and empty"
+            + " their data directories, then start this process again")
         .formatted(own.group(), teller, other);
   }
 
   static String whyItEnds(RaftStatus own, NodeId teller, GroupIdentity other) {
     return ("NEEDS_READMISSION: '%s' is a member of the older group %s (according to '%s'), and has"
-                + " lost its data directory. Because pekko-raft.node.members lists only this node,"
-                + " it formed a second group, %s. The second group stops now, and its data is not"
-                + " carried over.")
+            + " lost its data directory. Because pekko-raft.node.members lists only this node,"
+            + " it formed a second group, %s. The second group stops now, and its data is not"
+            + " carried over.")
         .formatted(own.node(), other, teller, own.group());
   }
 

@@ -45,8 +45,7 @@ record FormationWorld(
   /**
    * The fixed parameters of a search.
    *
-   * @param joins whether the founders are configured with {@code join}; the later members always
-   *     are
+   * @param joins whether the founders are configured to join; the later members always are
    * @param reaches whether a running member always answers a founder that asks for the group
    */
   record Rules(int founders, boolean joins, Wipes wipes, boolean reaches) {}

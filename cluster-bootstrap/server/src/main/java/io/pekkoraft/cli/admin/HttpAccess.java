@@ -135,12 +135,12 @@ public final class HttpAccess {
     if (has(causes, CertPathBuilderException.class)
         || has(causes, CertPathValidatorException.class)) {
       return ("the certificate of %s is not trusted: set %s to a PEM file with the certificate of"
-                  + " the issuing CA")
+              + " the issuing CA")
           .formatted(node, AUTHORITIES);
     }
     if (has(causes, CertificateException.class)) {
       return ("the certificate of %s is refused (%s): use a host name that the certificate lists,"
-                  + " or give the node a certificate for this host name")
+              + " or give the node a certificate for this host name")
           .formatted(node, cause);
     }
     return ("the HTTPS connection to %s failed (%s): if the node serves plain HTTP, use --node"
