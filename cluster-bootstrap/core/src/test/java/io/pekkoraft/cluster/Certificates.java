@@ -64,7 +64,7 @@ public final class Certificates {
     for (String other : trusted) {
       trust.setCertificateEntry(other, keys(other).getCertificate(other));
     }
-    Path truststore = directory.resolve(name + ".trust");
+    Path truststore = Files.createTempFile(directory, name, ".trust");
     try (OutputStream out = Files.newOutputStream(truststore)) {
       trust.store(out, PASSWORD.toCharArray());
     }
