@@ -134,7 +134,7 @@ final class MessageFrames {
     senders.onWrongProcess(process, message);
     if (warned.size() < MAX_WARNINGS && warned.add(process + ' ' + actor)) {
       LOG.warn(
-          "dropping messages from {} to {}: the sender that they name {}",
+          "dropping messages from {} to {} because the sender that they name {}",
           process,
           actor,
           expected == null ? "has no known address" : "is at " + expected);

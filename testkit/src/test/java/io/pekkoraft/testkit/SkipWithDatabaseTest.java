@@ -97,7 +97,7 @@ class SkipWithDatabaseTest {
     long index = command();
     cluster.others(leader).forEach(this::crashAfterCommit);
     lead("b");
-    assertRefused(index, "only b could");
+    assertRefused(index, "only b is known to be able to roll back");
   }
 
   @Test
