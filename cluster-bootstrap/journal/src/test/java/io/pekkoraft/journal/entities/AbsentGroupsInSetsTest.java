@@ -150,7 +150,7 @@ class AbsentGroupsInSetsTest {
       cluster.crash("c");
 
       assertThatThrownBy(() -> tools.set("a", backups))
-          .hasStackTraceContaining("no process answers that has table");
+          .hasStackTraceContaining("no reachable process has table");
       deleteTable(entities, "a");
       assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
     }
