@@ -13,6 +13,7 @@ import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.Workload;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.BytesText;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +72,9 @@ public final class RaftTestKit {
           + " max-inflight-appends = 8, max-command-bytes = 1 MiB, retained-log-bytes = 1 KiB,"
           + " snapshot-part-bytes = 4 KiB";
 
-  private Function<String, ? extends StateMachine> newStateMachine;
+  /** Null if the members run the built-in state. */
+  private @Nullable Function<String, ? extends StateMachine> newStateMachine;
+
   private @Nullable ReplicatedClients replicated;
   private int members = 3;
   private long seed = 1;
@@ -83,8 +87,17 @@ public final class RaftTestKit {
   private @Nullable Function<RandomGenerator, byte[]> commands;
   private Function<byte[], String> words = BytesText::of;
 
-  private RaftTestKit(Function<String, ? extends StateMachine> newStateMachine) {
+  private RaftTestKit(@Nullable Function<String, ? extends StateMachine> newStateMachine) {
     this.newStateMachine = newStateMachine;
+  }
+
+  /**
+   * Creates a kit for tests of the Raft protocol itself, with three members and seed 1. The members
+   * run a built-in state machine, which accepts any command, such as those of {@link
+   * Cluster#commit}.
+   */
+  public static RaftTestKit protocol() {
+    return new RaftTestKit(null);
   }
 
   /**
@@ -352,18 +365,31 @@ public final class RaftTestKit {
       simulation.nodes().forEach(node -> node.clock().runAt(1, 0));
     }
     Cluster cluster = Cluster.through(simulation);
-    cluster.replicate(replicated);
     clocks.forEach((member, rate) -> cluster.member(member).clock().runAt(rate, 0));
-    simulation.workload().runApplicationOf(id -> newState(id.value()));
-    simulation.workload().describeBy(words);
-    if (commands != null) {
-      simulation.workload().generateCommandsWith(commands);
-    }
+    installState(cluster);
     simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }
 
-  private ApplicationState newState(String member) {
-    return new ApplicationState(newStateMachine.apply(member), view, comparedEvery);
+  /** Gives this kit's state and commands to a cluster whose members have not started yet. */
+  @InternalApi
+  public void installState(Cluster cluster) {
+    cluster.replicate(replicated);
+    Workload workload = cluster.simulator().workload();
+    Function<String, ? extends StateMachine> own = newStateMachine;
+    if (own != null) {
+      workload.runApplicationOf(
+          id -> new ApplicationState(own.apply(id.value()), view, comparedEvery));
+    }
+    workload.describeBy(words);
+    if (commands != null) {
+      workload.generateCommandsWith(commands);
+    }
+  }
+
+  /** Returns the replicated state of this kit, or null if it runs another kind of state machine. */
+  @InternalApi
+  public @Nullable Replicated<?> definition() {
+    return replicated == null ? null : replicated.definition();
   }
 }

@@ -31,16 +31,33 @@ final class DeclaredKit {
       RaftTestKit kit = RaftTestKit.replicating(definition).members(test.members());
       return instance -> new SeededKit.OfRaft(kit);
     }
+    if (test != null && test.stateMachine() == StateMachine.class && !hasKit(testClass)) {
+      RaftTestKit kit = RaftTestKit.protocol().members(test.members());
+      return instance -> new SeededKit.OfRaft(kit);
+    }
     if (test == null || test.stateMachine() == StateMachine.class) {
       return field(
           RaftTestKit.class,
           SeededKit.OfRaft::new,
           testClass,
-          "unless a @RaftTest names its stateMachine, its class must have");
+          "to use a kit, the class of a @RaftTest must itself declare");
     }
     RaftTestKit kit =
         RaftTestKit.of(() -> newInstance(test.stateMachine())).members(test.members());
     return instance -> new SeededKit.OfRaft(kit);
+  }
+
+  /**
+   * Returns whether the class, a superclass or an enclosing class has a kit. A test that was meant
+   * for such a kit must not pass on the built-in state instead.
+   */
+  private static boolean hasKit(@Nullable Class<?> type) {
+    return type != null
+        && (Arrays.stream(type.getDeclaredFields())
+                .map(Field::getType)
+                .anyMatch(held -> held == RaftTestKit.class || held == RaftExtension.class)
+            || hasKit(type.getSuperclass())
+            || hasKit(type.getEnclosingClass()));
   }
 
   /** Returns a function from a test instance to the kit in its field. */

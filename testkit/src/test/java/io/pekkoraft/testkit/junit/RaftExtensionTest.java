@@ -88,11 +88,11 @@ class RaftExtensionTest {
   }
 
   @Test
-  void a_test_without_a_state_machine_is_rejected_with_instructions() throws Exception {
+  void a_kit_outside_the_class_of_the_test_is_not_silently_ignored() throws Exception {
     Method silent = Silent.class.getDeclaredMethod("says_nothing", Cluster.class);
     assertThatThrownBy(() -> DeclaredKit.ofRaftTest(silent, Silent.class))
         .isInstanceOf(ExtensionConfigurationException.class)
-        .hasMessageContaining("names its stateMachine")
+        .hasMessageContaining("must itself declare one field of type RaftTestKit")
         .hasMessageContaining("Silent has 0");
   }
 }
