@@ -122,6 +122,14 @@ public final class Handlers<S> {
     return Stream.concat(commands.stream(), queries.stream()).map(Entry::type);
   }
 
+  List<Class<?>> commandTypes() {
+    return commands.stream().<Class<?>>map(Entry::type).distinct().toList();
+  }
+
+  List<Class<?>> queryTypes() {
+    return queries.stream().<Class<?>>map(Entry::type).toList();
+  }
+
   /**
    * Returns the first version with a handler for the command's most specific type, or 0 if it has
    * no handler. An earlier handler for one of its interfaces does not count, because members of

@@ -6,6 +6,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.time.RequestTimeout;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -63,6 +64,16 @@ public final class ReplicatedInternals {
   /** Returns a copy of the state of a machine that was created from a {@link Replicated}. */
   public static Object copyOfState(StateMachine machine) {
     return ((ReplicatedMachine<?>) machine).copyOfState();
+  }
+
+  /** Returns the types of the commands that have a handler. */
+  public static List<Class<?>> commandTypes(Replicated<?> definition) {
+    return definition.handlers().commandTypes();
+  }
+
+  /** Returns the types of the queries that have a handler. */
+  public static List<Class<?>> queryTypes(Replicated<?> definition) {
+    return definition.handlers().queryTypes();
   }
 
   /** Returns a function that serializes commands as a handle does. */

@@ -73,7 +73,7 @@ class PreparedClusterTest {
     cluster.writeLog("b", 1, List.of(ONE));
     assertThatThrownBy(() -> cluster.writeLog("c", 1, List.of(FIVE)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("entry 1 of term 1 is another elsewhere than at c");
+        .hasMessageContaining("entry 1 of term 1 at c differs from the one at another member");
   }
 
   // --- disks

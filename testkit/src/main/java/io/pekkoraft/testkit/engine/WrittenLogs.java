@@ -40,7 +40,7 @@ public final class WrittenLogs {
     long index = disk.lastIndex() + 1;
     if (term < Math.max(1, disk.lastTerm())) {
       throw new IllegalArgumentException(
-          "terms of a log begin at 1 and never fall: entry %d of %s cannot have term %d"
+          "entry %d of %s cannot have term %d, because the terms in a log begin at 1 and never fall"
               .formatted(index, node.id(), term));
     }
     LogPosition position = new LogPosition(term, index);
@@ -50,7 +50,8 @@ public final class WrittenLogs {
       entries.put(position, entry);
     } else if (entry.previousHash() != disk.lastHash() || !isOf(entry, command)) {
       throw new IllegalArgumentException(
-          "a leader writes one entry at an index: entry %d of term %d is another elsewhere than at %s"
+          ("entry %d of term %d at %s differs from the one at another member; two logs that share"
+                  + " an index and its term must be equal up to that index")
               .formatted(index, term, node.id()));
     }
     HardState before = disk.hardState();
@@ -84,7 +85,7 @@ public final class WrittenLogs {
     HardState before = disk.hardState();
     if (term < before.term()) {
       throw new IllegalArgumentException(
-          "terms never fall: %s has seen term %d, and cannot go back to term %d"
+          "%s has seen term %d, and cannot go back to term %d"
               .formatted(node.id(), before.term(), term));
     }
     HardState after = before.inTerm(term);

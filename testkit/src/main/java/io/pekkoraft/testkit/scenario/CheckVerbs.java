@@ -39,16 +39,22 @@ final class CheckVerbs {
     };
   }
 
-  /** Elects a leader, commits a command and waits for convergence, without trace output. */
+  /**
+   * Elects a leader, commits a command of the built-in state and waits for convergence, without
+   * trace output.
+   */
   private static Step formed(Words words) {
     words.expect("formed");
     return run -> {
       List<String> all = run.stage.cluster().members();
       String leader = withRole(run, all, "leader", Cluster.ELECTION_LIMIT).get(0);
-      ClientVerbs.commit(run, leader, ClientVerbs.BYTES);
-      if (!run.stage.await(() -> run.stage.isConverged(all), Cluster.ELECTION_LIMIT)) {
-        throw new AssertionError("the members do not converge");
+      if (run.stage.simulation().workload().runsApplication()) {
+        run.stage.cluster().awaitLeader(); // lets the group reach the newest version of the state
+      } else {
+        ClientVerbs.commit(run, leader, ClientVerbs.BYTES);
       }
+      waitFor(
+          run, Conditions.converged(any -> all), "the members to converge", Cluster.ELECTION_LIMIT);
       run.drainTrace();
     };
   }
@@ -72,7 +78,7 @@ final class CheckVerbs {
     return run -> {
       List<String> found = which.apply(run);
       if (found.size() < given.size()) {
-        throw new AssertionError("there are only " + found);
+        throw run.unmet("a member for each of " + given, "it found only " + found);
       }
       for (int i = 0; i < given.size(); i++) {
         run.nameMember(given.get(i), found.get(i));
@@ -122,8 +128,8 @@ final class CheckVerbs {
             () -> among.stream().anyMatch(name -> Conditions.roleOf(stage, name).equals(role)),
             limit);
     if (!there) {
-      throw new AssertionError(
-          "no " + role + " among " + among + " within " + limit.toMillis() + " ms");
+      throw run.unmet(
+          "a member with the role " + role + within(limit), Conditions.roles(run, among));
     }
     return among.stream().filter(name -> Conditions.roleOf(stage, name).equals(role)).toList();
   }
@@ -138,22 +144,32 @@ final class CheckVerbs {
 
   private Step await(Words words) {
     words.expect("await");
+    Words start = words.copy();
     Conditions.Condition condition = conditions.read(words);
+    String expected = "'" + words.since(start) + "'";
     Duration limit = words.skip("within") ? words.duration() : Cluster.ELECTION_LIMIT;
-    return run -> {
-      if (!run.stage.await(() -> condition.holds(run), limit)) {
-        throw new AssertionError(
-            "not within " + limit.toMillis() + " ms, but " + condition.found(run));
-      }
-    };
+    return run -> waitFor(run, condition, expected, limit);
+  }
+
+  private static void waitFor(
+      Run run, Conditions.Condition condition, String expected, Duration limit) {
+    if (!run.stage.await(() -> condition.holds(run), limit)) {
+      throw run.unmet(expected + within(limit), condition.found(run));
+    }
+  }
+
+  private static String within(Duration limit) {
+    return limit.isZero() ? "" : " within " + limit.toMillis() + " ms";
   }
 
   private Step expect(Words words) {
     words.expect("expect");
+    Words start = words.copy();
     Conditions.Condition condition = conditions.read(words);
+    String expected = "'" + words.since(start) + "'";
     return run -> {
       if (!condition.holds(run)) {
-        throw new AssertionError("it is not so, but " + condition.found(run));
+        throw run.unmet(expected, condition.found(run));
       }
     };
   }
@@ -162,11 +178,13 @@ final class CheckVerbs {
   private Step throughout(Words words) {
     words.expect("throughout");
     Duration time = words.duration();
+    Words start = words.copy();
     Conditions.Condition condition = conditions.read(words);
+    String expected = "'" + words.since(start) + "'";
     return run -> {
       if (run.stage.await(() -> !condition.holds(run), time)) {
-        throw new AssertionError(
-            "not so at " + run.stage.nowMillis() + " ms, but " + condition.found(run));
+        throw run.unmet(
+            expected + " to stay true for " + time.toMillis() + " ms", condition.found(run));
       }
     };
   }
@@ -207,17 +225,16 @@ final class CheckVerbs {
     words.expect("status");
     Function<Run, List<String>> some =
         words.isAtEnd() ? run -> run.stage.cluster().members() : members.some(words);
-    return run -> some.apply(run).forEach(name -> run.tell(statusOf(run.stage, name)));
+    return run ->
+        some.apply(run).forEach(name -> run.tell(name + "  " + statusOf(run.stage, name)));
   }
 
-  private static String statusOf(Stage stage, String name) {
+  static String statusOf(Stage stage, String name) {
     String role = Conditions.roleOf(stage, name);
     if (!stage.cluster().isRunning(name)) {
-      return name + "  " + role;
+      return role;
     }
-    return name
-        + "  "
-        + role
+    return role
         + "  term "
         + stage.cluster().term(name)
         + "  commit "

@@ -5,6 +5,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.testkit.Operation;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the steps that send client requests. */
@@ -35,7 +36,7 @@ final class ClientVerbs {
   private Step propose(Words words) {
     words.expect("propose");
     String name = words.nextIs("at") ? "" : names.declare(words, ScenarioNames.Kind.REQUEST);
-    words.expect("at");
+    expectAt(words);
     Function<Run, String> member = members.one(words);
     long times = times(words);
     int bytes = bytes(words);
@@ -52,10 +53,16 @@ final class ClientVerbs {
     };
   }
 
+  private static void expectAt(Words words) {
+    if (!words.skip("at")) {
+      throw words.error("'at' (your own commands and queries need ScenarioTests.in(folder, kit))");
+    }
+  }
+
   private Step readQuery(Words words) {
     words.expect("read");
     String name = names.declare(words, ScenarioNames.Kind.REQUEST);
-    words.expect("at");
+    expectAt(words);
     Function<Run, String> member = members.one(words);
     Function<Run, ReadConsistency> consistency = consistency(words);
     Duration timeout = words.skip("within") ? words.duration() : TIMEOUT;
@@ -70,7 +77,7 @@ final class ClientVerbs {
                     run.trace.tell(StageTrace.Kind.REQUESTS, name, Outcomes.ofRead(outcome))));
   }
 
-  private Function<Run, ReadConsistency> consistency(Words words) {
+  Function<Run, ReadConsistency> consistency(Words words) {
     if (words.skipAll("not", "before")) {
       Numbers.Expression index = numbers.read(words);
       return run -> ReadConsistency.notBefore(index.in(run));
@@ -90,7 +97,7 @@ final class ClientVerbs {
     }
   }
 
-  private static long times(Words words) {
+  static long times(Words words) {
     if (!words.nextIsNumber()) {
       return 1;
     }
@@ -114,7 +121,8 @@ final class ClientVerbs {
 
   /** Parses a step that proposes commands one at a time, and waits for each to commit. */
   private Step commit(Words words) {
-    words.expect("commit", "at");
+    words.expect("commit");
+    expectAt(words);
     Function<Run, String> member = members.one(words);
     long times = times(words);
     int bytes = bytes(words);
@@ -127,9 +135,13 @@ final class ClientVerbs {
 
   static void commit(Run run, String member, int bytes) {
     Operation operation = run.stage.propose(member, bytes, TIMEOUT, outcome -> {});
-    run.stage.await(operation::isDone, TIMEOUT);
-    if (!(operation.outcome() instanceof Outcome.Committed)) {
-      throw new AssertionError("not committed but " + Outcomes.text(operation.outcome()));
+    awaitCommitted(run, operation::outcome, TIMEOUT);
+  }
+
+  static void awaitCommitted(Run run, Supplier<@Nullable Object> outcome, Duration limit) {
+    run.stage.await(() -> outcome.get() != null, limit);
+    if (!Outcomes.is(outcome.get(), "committed")) {
+      throw run.unmet("the command to be committed", Outcomes.clause("it", outcome.get()));
     }
   }
 

@@ -1,11 +1,12 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ final class Conditions {
   interface Condition {
     boolean holds(Run run);
 
-    /** Describes the actual state, for a failure message. */
+    /** Describes the actual state as a clause, for a failure message. */
     String found(Run run);
   }
 
@@ -62,28 +63,46 @@ final class Conditions {
       return vote(words);
     }
     if (names.is(words.peek(), ScenarioNames.Kind.REQUEST)) {
-      String request = names.use(words, ScenarioNames.Kind.REQUEST);
-      String how = outcome(words, Outcomes.OF_REQUESTS);
-      return condition(
-          run -> run.requests(request).stream().allMatch(o -> Outcomes.is(o.get(), how)),
-          run ->
-              run.requests(request).stream()
-                  .map(o -> Outcomes.text(o.get()))
-                  .distinct()
-                  .toList()
-                  .toString());
+      return ofRequest(words);
     }
     if (names.is(words.peek(), ScenarioNames.Kind.TRANSFER)) {
       String transfer = names.use(words, ScenarioNames.Kind.TRANSFER);
       String how = outcome(words, Outcomes.OF_TRANSFERS);
       return condition(
           run -> Outcomes.is(run.transfer(transfer).outcome(), how),
-          run -> Outcomes.text(run.transfer(transfer).outcome()));
+          run -> Outcomes.clause(transfer, run.transfer(transfer).outcome()));
     }
     if (members.isNext(words)) {
       return ofMembers(words);
     }
     return comparison(words);
+  }
+
+  private Condition ofRequest(Words words) {
+    String name = names.use(words, ScenarioNames.Kind.REQUEST);
+    Function<Run, String> latest = run -> Outcomes.clause(name, run.latest(name));
+    if (words.skip("replied")) {
+      Literal wanted = Literal.read(words);
+      return condition(
+          run -> run.latest(name) instanceof Literal reply && wanted.matches(reply), latest);
+    }
+    if (words.peekSecond().startsWith("\"") && words.skip("rejected")) {
+      String part = words.quoted();
+      return condition(
+          run ->
+              run.latest(name) instanceof Outcome.Rejected rejected
+                  && rejected.reason().contains(part),
+          latest);
+    }
+    String how = outcome(words, Outcomes.OF_REQUESTS);
+    return condition(
+        run -> run.requests(name).stream().allMatch(o -> Outcomes.is(o.get(), how)),
+        run ->
+            run.requests(name).stream()
+                .filter(o -> !Outcomes.is(o.get(), how))
+                .findFirst()
+                .map(o -> Outcomes.clause(name, o.get()))
+                .orElseGet(() -> latest.apply(run)));
   }
 
   static String outcome(Words words, List<String> known) {
@@ -130,7 +149,7 @@ final class Conditions {
     boolean wanted = !words.skip("not");
     String role = role(words);
     return every(
-        some, (stage, name) -> roleOf(stage, name).equals(role) == wanted, Conditions::roleOf);
+        some, (stage, name) -> roleOf(stage, name).equals(role) == wanted, Conditions::isRole);
   }
 
   private static String lease(Stage stage, String name) {
@@ -156,33 +175,51 @@ final class Conditions {
   private static Condition every(
       Function<Run, List<String>> some,
       BiPredicate<Stage, String> holds,
-      java.util.function.BiFunction<Stage, String, String> found) {
+      BiFunction<Stage, String, String> found) {
     return condition(
         run -> some.apply(run).stream().allMatch(name -> holds.test(run.stage, name)),
-        run -> {
-          List<String> each = new ArrayList<>();
-          some.apply(run).forEach(name -> each.add(name + " " + found.apply(run.stage, name)));
-          return String.join(", ", each);
-        });
+        run -> each(run, some.apply(run), found));
   }
 
-  private static Condition converged(Function<Run, List<String>> some) {
+  private static String each(Run run, List<String> some, BiFunction<Stage, String, String> found) {
+    return some.isEmpty()
+        ? "no member is left to choose from"
+        : String.join(
+            ", ",
+            some.stream()
+                .map(name -> run.label(name) + " " + found.apply(run.stage, name))
+                .toList());
+  }
+
+  /** Describes the roles of the members as a clause. */
+  static String roles(Run run, List<String> some) {
+    return each(run, some, Conditions::isRole);
+  }
+
+  private static String isRole(Stage stage, String name) {
+    return "is " + roleOf(stage, name);
+  }
+
+  static Condition converged(Function<Run, List<String>> some) {
     return condition(
         run -> run.stage.isConverged(some.apply(run)),
-        run ->
-            String.join(
-                "; ",
-                some.apply(run).stream()
-                    .map(n -> run.stage.cluster().node(n).toString())
-                    .toList()));
+        run -> each(run, some.apply(run), Conditions::progress));
+  }
+
+  private static String progress(Stage stage, String name) {
+    return stage.cluster().isRunning(name)
+        ? "has stored %d and applied %d of %d entries"
+            .formatted(
+                stage.lastIndexOnDisk(name),
+                stage.cluster().appliedIndex(name),
+                stage.log(name).lastIndex())
+        : isRole(stage, name);
   }
 
   private static Condition leads(Function<Run, List<String>> some) {
     return condition(
         run -> some.apply(run).stream().anyMatch(name -> run.stage.cluster().node(name).isLeader()),
-        run ->
-            String.join(
-                ", ", some.apply(run).stream().map(n -> n + " " + roleOf(run.stage, n)).toList()));
+        run -> roles(run, some.apply(run)));
   }
 
   /** Parses a condition on a member's durable vote. */
@@ -193,7 +230,9 @@ final class Conditions {
     Function<Run, String> candidate = nobody ? run -> "nobody" : members.one(words);
     Function<Run, String> vote =
         run -> Objects.requireNonNullElse(run.stage.voteOnDisk(voter.apply(run)), "nobody");
-    return condition(run -> vote.apply(run).equals(candidate.apply(run)), vote);
+    return condition(
+        run -> vote.apply(run).equals(candidate.apply(run)),
+        run -> run.label(voter.apply(run)) + " has voted for " + vote.apply(run));
   }
 
   // --- numbers
@@ -204,15 +243,23 @@ final class Conditions {
           "a condition: 'leader', 'no leader', 'converged', 'not', 'vote of', a member, a request,"
               + " a transfer or a number");
     }
+    Words start = words.copy();
     Numbers.Expression left = numbers.read(words);
+    String leftText = words.since(start);
     BiPredicate<Long, Long> compare = COMPARISONS.get(words.peek());
     if (compare == null) {
       throw words.error("one of = != < <= > >=");
     }
     words.skip(words.peek());
+    Words middle = words.copy();
     Numbers.Expression right = numbers.read(words);
+    String rightText = words.since(middle);
     return condition(
         run -> compare.test(left.in(run), right.in(run)),
-        run -> left.in(run) + " and " + right.in(run));
+        run ->
+            leftText
+                + " is "
+                + left.in(run)
+                + (rightText.matches("\\d+") ? "" : " and " + rightText + " is " + right.in(run)));
   }
 }

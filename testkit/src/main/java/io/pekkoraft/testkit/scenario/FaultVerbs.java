@@ -130,7 +130,7 @@ final class FaultVerbs {
     return run -> {
       for (String name : some.apply(run)) {
         if (!run.stage.cluster().isRunning(name)) {
-          throw new AssertionError(name + " does not run");
+          throw new IllegalStateException(name + " does not run");
         }
         if (kept == null && !run.isScripted()) {
           run.stage.cluster().crash(name);

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the steps that hold, delay, drop, repeat or inject messages, and the steps that hold disk
- * writes.
+ * Parses the steps that hold, delay, drop, repeat, reorder or inject messages, and the steps that
+ * hold disk writes.
  */
 final class MessageVerbs {
   private final MemberArguments members;
@@ -29,6 +29,8 @@ final class MessageVerbs {
       case "drop" -> drop(words);
       case "delay" -> delay(words);
       case "lose" -> lose(words);
+      case "duplicate" -> duplicate(words);
+      case "reorder" -> reorder(words);
       case "again" -> again(words);
       case "inject" -> inject.read(words);
       default -> null;
@@ -73,7 +75,7 @@ final class MessageVerbs {
     return run -> {
       int limit = all ? Integer.MAX_VALUE : 1;
       if (run.stage.messages().release(messages.apply(run), newest, limit) == 0) {
-        throw new AssertionError("no such message is held");
+        throw run.unmet("such a message to be held", run.stage.messages().describeHeld());
       }
     };
   }
@@ -104,6 +106,25 @@ final class MessageVerbs {
     return on(pattern.read(words), StageMessages::lose);
   }
 
+  private Step duplicate(Words words) {
+    words.expect("duplicate");
+    if (words.skipAll("nothing", "more")) {
+      return run -> run.stage.messages().duplicateNoMore();
+    }
+    return on(pattern.read(words), StageMessages::duplicate);
+  }
+
+  private Step reorder(Words words) {
+    words.expect("reorder");
+    if (words.skipAll("nothing", "more")) {
+      return run -> run.stage.messages().reorderNoMore();
+    }
+    Function<Run, Predicate<Envelope>> messages = pattern.read(words);
+    words.expect("within");
+    Duration longest = words.duration();
+    return on(messages, (all, which) -> all.reorder(which, longest));
+  }
+
   /** Parses a step that redelivers the newest or the first matching message, even a lost one. */
   private Step again(Words words) {
     words.expect("again");
@@ -118,7 +139,7 @@ final class MessageVerbs {
     return run -> {
       List<Envelope> sent = run.stage.messages().sent(messages.apply(run));
       if (sent.isEmpty()) {
-        throw new AssertionError("no such message was sent");
+        throw run.unmet("such a message to repeat", "none has been sent");
       }
       for (long i = 0; i < howOften; i++) {
         run.stage.cluster().deliver(sent.get(first ? 0 : sent.size() - 1));

@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Parses numeric expressions, such as {@code term(L) + 1} or {@code sent(VoteReply from F)}. */
 final class Numbers {
@@ -176,10 +174,12 @@ final class Numbers {
 
   /** Returns the index that the latest read with this name saw, or 0 if it has no result. */
   private static long shown(Run run, String name) {
-    List<Supplier<@Nullable Outcome>> reads = run.requests(name);
-    return reads.get(reads.size() - 1).get() instanceof Outcome.Committed answer
-        ? answer.index()
-        : 0;
+    Object outcome = run.latest(name);
+    if (outcome instanceof Literal) {
+      throw new IllegalArgumentException(
+          "shown() works only with the built-in state; check the reply with 'replied'");
+    }
+    return outcome instanceof Outcome.Committed answer ? answer.index() : 0;
   }
 
   private static Expression readCounted(Words words) {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scenario keywords for the outcomes of requests and transfers. They follow the API's names.
+ * The outcome of a request that an application's state has answered is the reply, as a {@link
+ * Literal}.
  */
 final class Outcomes {
   static final List<String> OF_REQUESTS =
@@ -44,6 +46,7 @@ final class Outcomes {
     return switch (word) {
       case "waiting" -> outcome == null;
       case "answered" -> outcome != null;
+      case "committed" -> outcome instanceof Outcome.Committed || outcome instanceof Literal;
       case "refused" ->
           outcome instanceof TransferOutcome.Refused
               || (outcome instanceof Outcome
@@ -58,6 +61,24 @@ final class Outcomes {
     return outcome instanceof Outcome.Committed answer
         ? "read up to " + answer.index()
         : text(outcome);
+  }
+
+  /** Like {@link #text}, with the reply or with the reason for a rejection. */
+  static String explained(@Nullable Object outcome) {
+    if (outcome instanceof Literal reply) {
+      return "replied " + reply;
+    }
+    return outcome instanceof Outcome.Rejected rejected
+        ? "rejected " + Words.quote(rejected.reason())
+        : text(outcome);
+  }
+
+  /** Describes an outcome as a clause with the given subject. */
+  static String clause(String subject, @Nullable Object outcome) {
+    if (outcome == null) {
+      return subject + " is still waiting";
+    }
+    return subject + (outcome instanceof Literal ? " " : " has the outcome ") + explained(outcome);
   }
 
   static String text(@Nullable Object outcome) {

@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit.scenario;
 
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.testkit.TransferOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +16,7 @@ final class Run {
   final StageTrace trace;
   private final Map<String, String> members = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
-  private final Map<String, List<Supplier<@Nullable Outcome>>> requests = new HashMap<>();
+  private final Map<String, List<Supplier<@Nullable Object>>> requests = new HashMap<>();
   private final Map<String, TransferOperation> transfers = new HashMap<>();
   private final Map<String, TransferOperation> underWay = new HashMap<>();
   private final boolean scripted;
@@ -38,7 +37,31 @@ final class Run {
     return scripted;
   }
 
+  /**
+   * Returns the failure of an expectation. The second argument is a clause about the present state.
+   */
+  AssertionError unmet(String expected, String found) {
+    return new AssertionError(
+        "The scenario expected "
+            + expected
+            + ", but at "
+            + stage.nowMillis()
+            + " ms "
+            + found
+            + ".");
+  }
+
   // --- names
+
+  /** Returns a member's letter with its aliases, such as {@code b (F)}. */
+  String label(String member) {
+    List<String> aliases =
+        members.keySet().stream()
+            .filter(name -> !name.equals(member) && member(name).equals(member))
+            .sorted()
+            .toList();
+    return aliases.isEmpty() ? member : member + " (" + String.join(", ", aliases) + ")";
+  }
 
   String member(String name) {
     return get(members, name, "member");
@@ -68,11 +91,17 @@ final class Run {
   }
 
   /** Returns the outcomes of the requests with this name. A pending request supplies null. */
-  List<Supplier<@Nullable Outcome>> requests(String name) {
+  List<Supplier<@Nullable Object>> requests(String name) {
     return get(requests, name, "request");
   }
 
-  void addRequest(String name, Supplier<@Nullable Outcome> operation) {
+  /** Returns the outcome of the latest request with this name, or null while it is pending. */
+  @Nullable Object latest(String name) {
+    List<Supplier<@Nullable Object>> all = requests(name);
+    return all.get(all.size() - 1).get();
+  }
+
+  void addRequest(String name, Supplier<@Nullable Object> operation) {
     requests.computeIfAbsent(name, key -> new ArrayList<>()).add(operation);
   }
 
@@ -88,7 +117,7 @@ final class Run {
   private static <T> T get(Map<String, T> map, String name, String what) {
     T value = map.get(name);
     if (value == null) {
-      throw new AssertionError("there is no " + what + " " + name + " yet");
+      throw new IllegalStateException("there is no " + what + " " + name + " yet");
     }
     return value;
   }

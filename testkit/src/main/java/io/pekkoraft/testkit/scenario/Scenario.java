@@ -1,9 +1,13 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class Scenario {
   private static final String TRACE = ">";
+  private static final Pattern BLANKS = Pattern.compile("\\h+");
   private static final int MAX_DEPTH = 3;
 
   /** Some editors put this mark at the start of a file. */
@@ -35,12 +41,15 @@ public final class Scenario {
   private final ScenarioNames names = new ScenarioNames();
   private final MemberArguments members = new MemberArguments(names);
   private final Setup setup = new Setup(names, members);
-  private final Verbs verbs = new Verbs(names, members);
+  private final Verbs verbs;
+  private final RaftTestKit kit;
   private final List<Line> lines = new ArrayList<>();
 
-  private Scenario(String file, String text) {
+  private Scenario(String file, String text, RaftTestKit kit) {
     this.file = file;
-    this.text = (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).replace("\r\n", "\n");
+    this.text = text.replaceAll("\r*\n|\r", "\n").replaceAll("(?m)^" + BYTE_ORDER_MARK, "");
+    this.kit = kit;
+    this.verbs = new Verbs(names, members, kit.definition());
     read();
   }
 
@@ -49,16 +58,25 @@ public final class Scenario {
    * @throws ScenarioSyntaxException if the text cannot be parsed
    */
   public static Scenario parse(String file, String text) {
-    return new Scenario(file, text);
+    return new Scenario(file, text, RaftTestKit.protocol());
   }
 
   /**
    * @throws ScenarioSyntaxException if the text cannot be parsed
-   * @throws UncheckedIOException if there is no such file, or it is not saved as UTF-8
+   * @throws UncheckedIOException if there is no such file, or it is not saved as UTF-8 or UTF-16
    */
   public static Scenario parse(Path file) {
+    return parse(file, RaftTestKit.protocol());
+  }
+
+  /** Like {@link #parse(Path)}, for the state of the given kit. */
+  static Scenario parse(Path file, RaftTestKit kit) {
     try {
-      return parse(file.toString(), Files.readString(file));
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+      char mark = bytes.limit() < 2 ? 0 : bytes.getChar(0);
+      Charset charset =
+          mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+      return new Scenario(file.toString(), charset.newDecoder().decode(bytes).toString(), kit);
     } catch (CharacterCodingException e) {
       throw new UncheckedIOException(file + " is not saved as UTF-8", e);
     } catch (IOException e) {
@@ -90,13 +108,14 @@ public final class Scenario {
     Deque<List<Step>> blocks = new ArrayDeque<>();
     Deque<Long> times = new ArrayDeque<>();
     boolean begun = false;
+    boolean hasSteps = false;
     int number = 0;
     for (String line : text.split("\n", -1)) {
       number++;
-      if (line.startsWith(TRACE)) {
+      if (plain(line).startsWith(TRACE)) {
         continue;
       }
-      Words words = new Words(file, number, withoutComment(line));
+      Words words = new Words(file, number, line);
       if (words.isAtEnd()) {
         lines.add(new Line(number, line, null));
       } else if (words.skip("repeat")) {
@@ -115,22 +134,42 @@ public final class Scenario {
         words.expectEnd();
         add(blocks, number, line, repeat(times.pop(), blocks.pop()));
       } else {
-        Step step = readStep(words, begun);
+        Step step = readLine(words, begun);
         begun |= step != null;
+        hasSteps |= step != null;
         add(blocks, number, line, step);
       }
     }
     if (!blocks.isEmpty()) {
       throw new ScenarioSyntaxException(file, number, "'end'", "the end of the file");
     }
+    if (!hasSteps) {
+      throw new ScenarioSyntaxException(
+          file, number, "at least one step, such as 'formed'", "the end of the file");
+    }
   }
 
-  private static String withoutComment(String line) {
-    int at = line.indexOf('#');
-    return at < 0 ? line : line.substring(0, at);
+  /** Returns a line without its indentation, and with one space between its words. */
+  static String plain(String line) {
+    return BLANKS.matcher(line).replaceAll(" ").strip();
+  }
+
+  static boolean isBlankOrComment(String line) {
+    String plain = plain(line);
+    return plain.isEmpty() || plain.startsWith("#");
   }
 
   /** Parses a line, and returns null if it belongs to the setup. */
+  private @Nullable Step readLine(Words words, boolean begun) {
+    try {
+      return readStep(words, begun);
+    } catch (ScenarioSyntaxException e) {
+      throw e;
+    } catch (IllegalArgumentException e) {
+      throw words.refused(e);
+    }
+  }
+
   private @Nullable Step readStep(Words words, boolean begun) {
     Words again = words.copy();
     Step step = verbs.read(words);
@@ -175,8 +214,7 @@ public final class Scenario {
       } catch (ScenarioFailure e) {
         throw e;
       } catch (AssertionError | IllegalStateException | IllegalArgumentException e) {
-        throw new ScenarioFailure(
-            file + ":" + number + ": " + line.strip() + "\n  " + e.getMessage(), e);
+        throw new ScenarioFailure(file + ":" + number + ": " + line.strip(), e);
       }
     };
   }
@@ -187,15 +225,21 @@ public final class Scenario {
    * Runs the scenario once.
    *
    * @param seed the seed for random choices, or 0 to use fixed values
+   * @param replay the command that repeats the run
    * @param made receives the simulator before the members start
    */
-  ScenarioResult play(long seed, Consumer<Simulator> made) {
-    Stage stage = setup.open(seed, file + (seed == 0 ? "" : ", seed " + seed), made);
+  ScenarioResult play(long seed, String replay, Consumer<Simulator> made) {
+    Stage stage = setup.open(kit, seed, replay, made);
     Run run = new Run(stage, seed == 0);
+    ScenarioStory story = new ScenarioStory();
+    stage.simulation().listen(story);
     StringBuilder out = new StringBuilder(text.length() * 2);
     ScenarioFailure failure = null;
     for (Line line : lines) {
       out.append(line.text()).append('\n');
+      if (failure == null && !isBlankOrComment(line.text())) {
+        story.step(line.number(), line.text());
+      }
       Step step = line.step();
       if (step == null || failure != null) {
         continue;
@@ -203,11 +247,14 @@ public final class Scenario {
       try {
         step.run(run);
       } catch (ScenarioFailure e) {
-        failure = new ScenarioFailure(e.getMessage() + "\n" + stage.report("trace", file), e);
+        failure = e;
       }
-      run.drainTrace().forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
+      List<String> events = run.drainTrace();
+      story.events(events);
+      events.forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
     }
     out.setLength(out.length() - 1); // remove the line break that the loop added at the end
-    return new ScenarioResult(out.toString(), failure);
+    return new ScenarioResult(
+        out.toString(), failure == null ? null : story.report(failure, run, seed, replay));
   }
 }

@@ -1,17 +1,24 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.RaftTestKit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /** Runs scenarios, and compares their actual traces with the expected ones. */
 @InternalApi
 public final class ScenarioRunner {
   /** If this system property is {@code write}, the files are updated with the actual traces. */
   public static final String PROPERTY = "raft.scenarios";
+
+  private static final int CONTEXT_LINES = 8;
+  private static final String END = "the end of the scenario";
 
   private ScenarioRunner() {}
 
@@ -21,7 +28,7 @@ public final class ScenarioRunner {
    * @param seed the seed for random choices, or 0 to use fixed values
    */
   public static ScenarioResult run(Scenario scenario, long seed) {
-    return scenario.play(seed, simulation -> {});
+    return scenario.play(seed, scenario.file(), simulation -> {});
   }
 
   /**
@@ -33,33 +40,46 @@ public final class ScenarioRunner {
    * @throws AssertionError if a step fails or the trace differs
    */
   public static void check(Path file) {
-    Scenario scenario = Scenario.parse(file);
-    ScenarioResult result = check(scenario);
-    if ("write".equals(System.getProperty(PROPERTY)) && !result.text().equals(scenario.text())) {
-      try {
-        Files.writeString(file, result.text());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    } else {
-      expectSame(scenario, result.text());
-    }
+    check(file, RaftTestKit.protocol(), file.toString());
   }
 
-  private static ScenarioResult check(Scenario scenario) {
-    ScenarioResult first = check(scenario, scenario.setup().seed());
+  /**
+   * Like {@link #check(Path)}, with the state of the given kit.
+   *
+   * @param replay the command that runs this scenario alone
+   */
+  static void check(Path file, RaftTestKit kit, String replay) {
+    Scenario scenario = Scenario.parse(file, kit);
+    String happened = check(scenario, scenario.setup().seed(), replay).text();
     for (long seed = 1; seed <= scenario.setup().seeds(); seed++) {
-      check(scenario, seed);
+      check(scenario, seed, replay);
     }
-    return first;
+    String difference = difference(scenario, happened);
+    if (difference == null) {
+      return;
+    }
+    if (!"write".equals(System.getProperty(PROPERTY))) {
+      throw new AssertionError(
+          difference
+              + "\n  To write this trace into the file: "
+              + replay
+              + " -D"
+              + PROPERTY
+              + "=write");
+    }
+    try {
+      Files.writeString(file, happened);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Runs one seed, and writes a picture if it fails; see {@link Pictures}. */
-  private static ScenarioResult check(Scenario scenario, long seed) {
+  private static ScenarioResult check(Scenario scenario, long seed, String replay) {
     return Pictures.ofSimulator(
         scenario.file() + (seed == 0 ? "" : "-seed-" + seed),
         made -> {
-          ScenarioResult result = scenario.play(seed, made);
+          ScenarioResult result = scenario.play(seed, replay, made);
           AssertionError failure = result.failure();
           if (failure != null) {
             throw failure;
@@ -68,26 +88,40 @@ public final class ScenarioRunner {
         });
   }
 
-  private static void expectSame(Scenario scenario, String happened) {
-    String[] expected = scenario.text().split("\n", -1);
-    String[] found = happened.split("\n", -1);
-    for (int i = 0; i < Math.max(expected.length, found.length); i++) {
-      String one = i < expected.length ? expected[i] : "the end of the file";
-      String other = i < found.length ? found[i] : "nothing more";
-      if (!one.stripTrailing().equals(other.stripTrailing())) {
-        throw new AssertionError(
+  /**
+   * Describes the first difference of the traces, or returns null. Spacing and comments do not
+   * count.
+   */
+  private static @Nullable String difference(Scenario scenario, String happened) {
+    List<String> expected = Stream.concat(scenario.text().lines(), Stream.of(END)).toList();
+    List<String> found =
+        Stream.concat(happened.lines(), Stream.of(END))
+            .filter(line -> !Scenario.isBlankOrComment(line))
+            .toList();
+    int next = 0;
+    for (int i = 0; i < expected.size(); i++) {
+      String line = expected.get(i);
+      if (Scenario.isBlankOrComment(line)) {
+        continue;
+      }
+      if (!Scenario.plain(line).equals(Scenario.plain(found.get(next)))) {
+        List<String> around =
+            found.subList(
+                Math.max(0, next - CONTEXT_LINES),
+                Math.min(found.size() - 1, next + CONTEXT_LINES));
+        return String.join(
+            "\n  ",
             scenario.file()
                 + ":"
                 + (i + 1)
-                + ": the trace is another one\n  expected: "
-                + one
-                + "\n  happened: "
-                + other
-                + "\n(-D"
-                + PROPERTY
-                + "=write updates the file)\n"
-                + happened);
+                + ": All steps passed, but the trace differs from the one in the file.",
+            "expected: " + line,
+            "happened: " + found.get(next),
+            "The run around that line:",
+            "  " + String.join("\n    ", around));
       }
+      next++;
     }
+    return null;
   }
 }

@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.testkit.RaftTestKit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs scenario files as JUnit 5 tests:
@@ -38,15 +41,58 @@ public final class ScenarioTests {
    * subfolder.
    */
   public static Stream<DynamicNode> in(Path folder) {
-    return list(folder).stream()
-        .flatMap(
-            path ->
-                Files.isDirectory(path)
-                    ? Stream.of(
-                        DynamicContainer.dynamicContainer(name(path), path.toUri(), in(path)))
-                    : Stream.of(
-                        DynamicTest.dynamicTest(
-                            name(path), path.toUri(), () -> ScenarioRunner.check(path))));
+    return tests(folder, RaftTestKit.protocol(), mavenCommand());
+  }
+
+  /**
+   * Like {@link #in(Path)}, for scenarios that send commands and queries to your replicated state.
+   *
+   * @param kit a kit from {@link RaftTestKit#replicating}. It supplies the state, its serializers
+   *     and the way to compare it. Each file sets its own members, settings, clocks and seeds
+   * @throws IllegalArgumentException if the kit runs no replicated state
+   */
+  public static Stream<DynamicNode> in(Path folder, RaftTestKit kit) {
+    if (kit.definition() == null) {
+      throw new IllegalArgumentException(
+          "scenarios need a kit from RaftTestKit.replicating; omit the kit to test the protocol"
+              + " alone");
+    }
+    return tests(folder, kit, mavenCommand());
+  }
+
+  /**
+   * Returns the command that runs the calling test class, or all tests if that class is unknown.
+   */
+  private static String mavenCommand() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(
+            frames ->
+                frames
+                    .map(StackWalker.StackFrame::getDeclaringClass)
+                    .filter(ScenarioTests::isTestClass)
+                    .findFirst())
+        .map(type -> "mvn test -Dtest=" + type.getSimpleName())
+        .orElse("mvn test");
+  }
+
+  private static boolean isTestClass(Class<?> type) {
+    return !Modifier.isAbstract(type.getModifiers())
+        && type.getEnclosingClass() == null
+        && Stream.of(type.getDeclaredMethods())
+            .anyMatch(method -> method.isAnnotationPresent(TestFactory.class));
+  }
+
+  private static Stream<DynamicNode> tests(Path folder, RaftTestKit kit, String maven) {
+    return list(folder).stream().map(path -> test(path, kit, maven));
+  }
+
+  private static DynamicNode test(Path path, RaftTestKit kit, String maven) {
+    if (Files.isDirectory(path)) {
+      return DynamicContainer.dynamicContainer(name(path), path.toUri(), tests(path, kit, maven));
+    }
+    String replay = maven + " -D" + ONLY + "='" + path.getFileName() + "'";
+    return DynamicTest.dynamicTest(
+        name(path), path.toUri(), () -> ScenarioRunner.check(path, kit, replay));
   }
 
   /** Returns all scenario files in a folder and its subfolders, sorted by path. */

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,18 @@ import java.util.function.Consumer;
 
 /** The lines before a scenario's first step, which define the members and their initial state. */
 final class Setup {
+  private static final List<String> SETTINGS =
+      List.of(
+          "heartbeat-interval",
+          "election-timeout",
+          "max-append-entries",
+          "max-append-bytes",
+          "max-inflight-appends",
+          "max-command-bytes",
+          "max-uncommitted-bytes",
+          "retained-log-bytes",
+          "snapshot-part-bytes");
+
   private final ScenarioNames names;
   private final MemberArguments members;
   private final List<String> covers = new ArrayList<>();
@@ -43,8 +56,9 @@ final class Setup {
   /**
    * @param made receives the simulator before the members start
    */
-  Stage open(long withSeed, String replay, Consumer<Simulator> made) {
+  Stage open(RaftTestKit kit, long withSeed, String replay, Consumer<Simulator> made) {
     Stage stage = new Stage((int) size, settings, withSeed, replay);
+    kit.installState(stage.cluster());
     made.accept(stage.simulation());
     preparations.forEach(preparation -> preparation.accept(stage));
     stage.cluster().members().forEach(stage.cluster()::start);
@@ -76,7 +90,7 @@ final class Setup {
       }
       case "seeds" -> {
         words.skip("seeds");
-        seeds = words.number("how many seeds");
+        seeds = words.number("the number of seeds");
       }
       case "settings" -> readSettings(words);
       case "timeout" -> readTimeout(words);
@@ -154,30 +168,21 @@ final class Setup {
   private void readSettings(Words words) {
     words.skip("settings");
     do {
+      if (!SETTINGS.contains(words.peek())) {
+        throw words.error("a setting, one of " + SETTINGS);
+      }
       String name = words.word("a setting");
       switch (name) {
         case "heartbeat-interval" ->
             settings = settings.with(words.duration(), settings.electionTimeout());
         case "election-timeout" ->
             settings = settings.with(settings.heartbeatInterval(), words.duration());
-        default -> settings = changed(name, words.number("a number"), words);
+        default -> settings = changed(name, words.number("a number"));
       }
     } while (words.skip(","));
   }
 
-  private NodeSettings changed(String name, long value, Words words) {
-    List<String> known =
-        List.of(
-            "max-append-entries",
-            "max-append-bytes",
-            "max-inflight-appends",
-            "max-command-bytes",
-            "max-uncommitted-bytes",
-            "retained-log-bytes",
-            "snapshot-part-bytes");
-    if (!known.contains(name)) {
-      throw words.error("before it one of heartbeat-interval, election-timeout, " + known);
-    }
+  private NodeSettings changed(String name, long value) {
     NodeSettings s = settings;
     return new NodeSettings(
         s.heartbeatInterval(),

@@ -120,7 +120,7 @@ public final class Stage {
     for (Duration time : each) {
       if (time.compareTo(least) < 0 || time.compareTo(least.multipliedBy(2)) >= 0) {
         throw new IllegalArgumentException(
-            "with an election timeout of %d ms a member waits for so long, and less than twice that, not %d ms"
+            "a timeout must be at least the election timeout of %d ms and less than twice that, but is %d ms"
                 .formatted(least.toMillis(), time.toMillis()));
       }
     }
@@ -160,7 +160,7 @@ public final class Stage {
    */
   public void slowDisk(String member, Duration time) {
     if (time.toNanos() < DISK_NANOS) {
-      throw new IllegalArgumentException("a disk takes 0.2 ms or more");
+      throw new IllegalArgumentException("the latency of a slow disk must be at least 1 ms");
     }
     cluster.slowDisk(member, Math.toIntExact(time.toNanos() / DISK_NANOS));
   }
@@ -223,7 +223,7 @@ public final class Stage {
    *
    * @return a supplier of the outcome, which is null while the read is pending
    */
-  public Supplier<@Nullable Outcome> read(
+  public Supplier<@Nullable Object> read(
       String member, ReadConsistency consistency, Duration timeout, Consumer<Outcome> then) {
     return simulation.operations().read(node(member), new byte[0], consistency, timeout, then)
         ::outcome;
@@ -292,11 +292,6 @@ public final class Stage {
     SimulatedProcess process = node(member).process();
     Leadership leadership = process == null ? null : process.leadership();
     return leadership != null && leadership.holds(node(member).localNanos());
-  }
-
-  /** Returns a failure report with the members' states and the last events. */
-  public String report(String expected, String found) {
-    return simulation.report(expected, found);
   }
 
   public long counted(Counters.Kind kind) {

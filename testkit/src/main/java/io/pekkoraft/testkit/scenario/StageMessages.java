@@ -32,6 +32,8 @@ public final class StageMessages {
   private final Cluster cluster;
   private final List<Predicate<Envelope>> holds = new ArrayList<>();
   private final List<Rule> rules = new ArrayList<>();
+  private final List<Predicate<Envelope>> duplicated = new ArrayList<>();
+  private final List<Predicate<Envelope>> reordered = new ArrayList<>();
   private final Set<NodeId> liars = new HashSet<>();
 
   StageMessages(Simulator simulation, Cluster cluster) {
@@ -118,7 +120,48 @@ public final class StageMessages {
     rules.clear();
   }
 
+  void duplicate(Predicate<Envelope> messages) {
+    simulation.network().rules().copy(whileIn(duplicated, messages), 1);
+  }
+
+  void duplicateNoMore() {
+    duplicated.clear();
+  }
+
+  void reorder(Predicate<Envelope> messages, Duration longest) {
+    simulation.network().rules().disorder(whileIn(reordered, messages), longest.toNanos());
+  }
+
+  void reorderNoMore() {
+    reordered.clear();
+  }
+
+  /**
+   * Adds a pattern to a list, and returns a pattern that matches only until the list is cleared.
+   */
+  private static Predicate<Envelope> whileIn(
+      List<Predicate<Envelope>> active, Predicate<Envelope> messages) {
+    active.add(messages);
+    return envelope -> active.contains(messages) && messages.test(envelope);
+  }
+
   // --- held messages
+
+  /** Describes the held messages as a clause. */
+  String describeHeld() {
+    List<String> kinds =
+        simulation.network().held().stream()
+            .map(
+                each ->
+                    "%s from %s to %s"
+                        .formatted(
+                            each.message().getClass().getSimpleName(),
+                            each.header().from(),
+                            each.header().to()))
+            .distinct()
+            .toList();
+    return kinds.isEmpty() ? "no message is held" : "the held ones are " + String.join(", ", kinds);
+  }
 
   public List<Envelope> held(Predicate<Envelope> messages) {
     return simulation.network().held().stream().filter(messages).toList();

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.replicated.Replicated;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the steps of a scenario, by delegating to one class per family of verbs. */
@@ -8,8 +9,12 @@ final class Verbs {
   private final MessageVerbs messages;
   private final ClientVerbs clients;
   private final CheckVerbs checks;
+  private final @Nullable StateVerbs state;
 
-  Verbs(ScenarioNames names, MemberArguments members) {
+  /**
+   * @param definition the application's state, or null for the built-in one
+   */
+  Verbs(ScenarioNames names, MemberArguments members, @Nullable Replicated<?> definition) {
     MessagePattern pattern = new MessagePattern(members);
     Numbers numbers = new Numbers(names, members, pattern);
     Conditions conditions = new Conditions(names, members, numbers);
@@ -17,11 +22,15 @@ final class Verbs {
     this.messages = new MessageVerbs(members, numbers, pattern);
     this.clients = new ClientVerbs(names, members, numbers);
     this.checks = new CheckVerbs(names, members, numbers, conditions);
+    this.state = definition == null ? null : new StateVerbs(definition, names, members, clients);
   }
 
   /** Returns the step, or null if the line does not begin with a known verb. */
   @Nullable Step read(Words words) {
-    Step step = faults.read(words);
+    Step step = state == null ? null : state.read(words);
+    if (step == null) {
+      step = faults.read(words);
+    }
     if (step == null) {
       step = messages.read(words);
     }

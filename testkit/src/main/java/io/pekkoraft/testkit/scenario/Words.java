@@ -10,32 +10,44 @@ import java.util.regex.Pattern;
 final class Words {
   private static final Pattern WORD =
       Pattern.compile(
-          "->|<=|>=|!=|[|(),=<>+%-]|\\d+(?:ms|s)?(?![A-Za-z0-9])|[A-Za-z][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*");
+          String.join(
+              "|",
+              "->|<=|>=|!=|[|(),=<>+%:\\[\\]{}-]",
+              "\\d+(?:ms|s|\\.\\d+)?(?![A-Za-z0-9.])",
+              "\\p{L}[\\p{L}0-9_]*(?:[.-][\\p{L}0-9_]+)*",
+              "\"(?:[^\"\\\\]|\\\\.)*+\""));
   private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s)");
 
   private final String file;
   private final int line;
+  private final String text;
   private final List<String> words = new ArrayList<>();
+  private final List<Integer> starts = new ArrayList<>();
   private int next;
 
   /**
-   * @param text the line without its comment
+   * @param text the line, which may end with a comment
    */
   Words(String file, int line, String text) {
     this.file = file;
     this.line = line;
+    this.text = text;
     Matcher matcher = WORD.matcher(text);
     int at = 0;
-    while (at < text.length()) {
+    while (at < text.length() && text.charAt(at) != '#') {
       char c = text.charAt(at);
       if (Character.isWhitespace(c) || Character.isSpaceChar(c)) { // includes non-breaking spaces
         at++;
       } else if (matcher.find(at) && matcher.start() == at) {
         words.add(matcher.group());
+        starts.add(at);
         at = matcher.end();
       } else {
         throw new ScenarioSyntaxException(
-            file, line, "a word, a number or a duration such as 300ms", text.substring(at));
+            file,
+            line,
+            "a word, a number or a duration such as 300ms, or a \"text\" in straight double quotes",
+            text.substring(at));
       }
     }
   }
@@ -44,12 +56,20 @@ final class Words {
     this.file = other.file;
     this.line = other.line;
     this.words.addAll(other.words);
+    this.text = other.text;
+    this.starts.addAll(other.starts);
     this.next = other.next;
   }
 
   /** Returns an independent cursor, for looking ahead. */
   Words copy() {
     return new Words(this);
+  }
+
+  /** Returns the text that was read since the given copy was made. */
+  String since(Words earlier) {
+    return text.substring(
+        starts.get(earlier.next), starts.get(next - 1) + words.get(next - 1).length());
   }
 
   boolean isAtEnd() {
@@ -69,9 +89,7 @@ final class Words {
   }
 
   boolean nextIsNumber() {
-    return !isAtEnd()
-        && Character.isDigit(words.get(next).charAt(0))
-        && !DURATION.matcher(words.get(next)).matches();
+    return peek().matches("\\d+");
   }
 
   String peek() {
@@ -129,6 +147,26 @@ final class Words {
       throw error(what);
     }
     return Long.parseLong(words.get(next++));
+  }
+
+  /** Takes a text in double quotes, which has the escapes of Java. */
+  String quoted() {
+    if (!peek().startsWith("\"")) {
+      throw error("a text in double quotes");
+    }
+    String word = words.get(next++);
+    return word.substring(1, word.length() - 1).translateEscapes();
+  }
+
+  /** Writes a text as {@link #quoted} reads it. */
+  static String quote(String text) {
+    return '"'
+        + text.replace("\\", "\\\\")
+            .replace("\"", "\\\"")
+            .replace("\n", "\\n")
+            .replace("\r", "\\r")
+            .replace("\t", "\\t")
+        + '"';
   }
 
   Duration duration() {

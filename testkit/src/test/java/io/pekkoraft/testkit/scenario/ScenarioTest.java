@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the scenario language: its syntax errors, and how a failing scenario is reported. */
 class ScenarioTest {
@@ -42,7 +44,8 @@ class ScenarioTest {
         "elapse 1s now | the end of the line",
         "end | a 'repeat' before 'end'",
         "repeat 2 | 'end'",
-        "settings speed 3 | before it one of heartbeat-interval",
+        "settings speed 3 | a setting, one of [heartbeat-interval",
+        "commit Book(1) at a | need ScenarioTests.in(folder, kit)",
         "expect term(a) ~ 3 | a word, a number or a duration",
       })
   void a_syntax_error_reports_the_line_and_the_expected_input(String line, String expected) {
@@ -53,7 +56,14 @@ class ScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'\r\n', ''", "'\n', '\uFEFF'", "' \n', ''"})
+  @CsvSource({
+    "'\r', ''",
+    "'\n\t', ' '",
+    "'\n\n# note\n', ''",
+    "'\r\n', ''",
+    "'\n', '\uFEFF'",
+    "' \n', ''"
+  })
   void line_endings_byte_order_marks_and_trailing_spaces_are_ignored(
       String end, String first, @TempDir Path directory) throws IOException {
     Path file = directory.resolve("a.scenario");
@@ -69,6 +79,76 @@ class ScenarioTest {
     assertThatThrownBy(() -> Scenario.parse(file)).hasMessage(file + " is not saved as UTF-8");
   }
 
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void a_comment_ends_at_a_carriage_return_in_each_encoding(Charset charset, @TempDir Path folder)
+      throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("a.scenario"), "\uFEFF# first\rexpect leader\r", charset);
+    assertThat(ScenarioRunner.run(Scenario.parse(file), 0).failure())
+        .hasMessageContaining("a.scenario:2: expect leader");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "# formed", "nodes 3\nseeds 2", "> L is a", "repeat 2\nend"})
+  void a_scenario_without_steps_is_refused(String text) {
+    assertThatThrownBy(() -> play(text))
+        .isInstanceOf(ScenarioSyntaxException.class)
+        .hasMessageContaining("at least one step");
+  }
+
+  @Test
+  void the_failure_of_a_long_run_shows_its_last_steps_on_one_screen() {
+    AssertionError failure =
+        play(
+                "formed",
+                "show messages",
+                "elapse 1s\n".repeat(20),
+                "hide messages",
+                "hold contacts to b",
+                "await b is pre-candidate",
+                "release grants",
+                "heal")
+            .failure();
+    assertThat(failure)
+        .hasMessageContainingAll(
+            "the held ones are Heartbeat from a to b.",
+            "25  hold contacts to b",
+            "b  follower -> pre-candidate",
+            "earlier lines")
+        .hasMessageNotContaining("heal");
+    assertThat(String.valueOf(failure).lines()).hasSizeLessThan(35);
+  }
+
+  @Test
+  void messages_are_duplicated_until_the_rule_ends() {
+    ScenarioResult result =
+        play(
+            "formed",
+            "elapse 50ms",
+            "let n = sent(HeartbeatReply from b)",
+            "duplicate Heartbeat to b",
+            "elapse 1s",
+            "expect sent(HeartbeatReply from b) = n + 20",
+            "duplicate nothing more",
+            "elapse 1s",
+            "expect sent(HeartbeatReply from b) = n + 30");
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  void messages_are_reordered_until_the_rule_ends() {
+    ScenarioResult result =
+        play(
+            "formed",
+            "reorder contacts to b within 60s",
+            "await b is pre-candidate",
+            "reorder nothing more",
+            "await b is follower within 110ms",
+            "throughout 5s b is follower");
+    assertThat(result.failure()).isNull();
+  }
+
   @Test
   void the_setup_comes_first() {
     assertThatThrownBy(() -> Scenario.parse("a.scenario", "elapse 1s\nnodes 5"))
@@ -79,9 +159,9 @@ class ScenarioTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "timeout a 1200ms 5s | with an election timeout of 1000 ms a member waits for so long",
-        "timeout a 999ms | and less than twice that, not 999 ms",
-        "disk of a log 2 1 | terms of a log begin at 1 and never fall",
+        "timeout a 1200ms 5s | must be at least the election timeout of 1000 ms",
+        "timeout a 999ms | and less than twice that, but is 999 ms",
+        "disk of a log 2 1 | terms in a log begin at 1 and never fall",
       })
   void an_impossible_setup_is_rejected_instead_of_adjusted(String line, String why) {
     assertThatThrownBy(() -> play("# first", line, "elapse 1s"))
@@ -94,19 +174,26 @@ class ScenarioTest {
   void a_failed_expectation_reports_its_line_and_the_actual_value() {
     ScenarioResult result = play("formed", "let L = leader", "expect L is follower");
     assertThat(result.failure())
-        .hasMessageStartingWith("a.scenario:3: expect L is follower\n  it is not so, but a leader");
+        .hasMessageStartingWith(
+            "a.scenario:3: expect L is follower\n"
+                + "  The scenario expected 'L is follower', but at 1205 ms a (L) is leader.");
     assertThat(play("formed", "let t = term(a)", "throughout 9s term(b) > t").failure())
-        .hasMessageContaining("not so at 1205 ms, but 1 and 1");
+        .hasMessageContaining(
+            "'term(b) > t' to stay true for 9000 ms, but at 1205 ms term(b) is 1 and t is 1.");
     assertThat(play("crash a", "expect term(a) = 0").failure())
-        .hasMessageContaining("a.scenario:2: expect term(a) = 0\n  a does not run");
+        .hasMessageContaining(
+            "a.scenario:2: expect term(a) = 0\n  This step is not possible: a does not run");
     assertThat(play("await x2 within 1s".replace("x2", "a is leader")).failure())
-        .hasMessageContaining("not within 1000 ms, but a follower");
+        .hasMessageContaining("'a is leader' within 1000 ms, but at 1000 ms a is follower.");
   }
 
   @Test
   void an_invariant_that_is_violated_fails_the_scenario() {
     ScenarioResult result = play("formed", "inject AppendEntries from b to a entries=1");
-    assertThat(result.failure()).hasMessageContaining("nobody lies here, so there is no alarm");
+    assertThat(result.failure())
+        .hasMessageContaining("nobody lies here, so there is no alarm")
+        .hasNoCause();
+    assertThat(String.valueOf(result.failure()).lines()).hasSizeLessThan(20);
   }
 
   @Test
@@ -124,7 +211,7 @@ class ScenarioTest {
       System.setProperty(ScenarioRunner.PROPERTY, "");
       assertThatThrownBy(() -> ScenarioRunner.check(file))
           .isInstanceOf(AssertionError.class)
-          .hasMessageContaining("x.scenario:4: the trace is another one")
+          .hasMessageContaining("x.scenario:4: All steps passed, but the trace differs")
           .hasMessageContaining("expected: > 1 ms  b  leads");
       System.setProperty(ScenarioRunner.PROPERTY, "write");
       ScenarioRunner.check(file);

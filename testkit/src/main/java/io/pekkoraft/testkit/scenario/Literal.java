@@ -1,0 +1,104 @@
+package io.pekkoraft.testkit.scenario;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A command, a query or a reply as a scenario writes it, such as {@code Book("ann", [1, 2])}.
+ *
+ * @param text the digits, the name or the text without its quotes; empty for other forms
+ * @param parts the arguments, the elements or the entries; an entry has a key and a value
+ */
+record Literal(Form form, String text, List<Literal> parts) {
+  static final Literal NULL = new Literal(Form.NAME, "null", List.of());
+
+  /** The kinds of literals. A set is written as a list, so only a reply has the form of a set. */
+  enum Form {
+    NUMBER,
+    TEXT,
+    NAME,
+    LIST,
+    SET,
+    MAP,
+    ENTRY
+  }
+
+  static Literal read(Words words) {
+    if (words.peek().startsWith("\"")) {
+      return new Literal(Form.TEXT, words.quoted(), List.of());
+    }
+    if (words.skip("[")) {
+      return new Literal(Form.LIST, "", readParts(words, "]", Literal::read));
+    }
+    if (words.skip("{")) {
+      return new Literal(Form.MAP, "", readParts(words, "}", Literal::readEntry));
+    }
+    if (words.nextIsWord()) {
+      String name = words.word("a name");
+      return new Literal(
+          Form.NAME, name, words.skip("(") ? readParts(words, ")", Literal::read) : List.of());
+    }
+    String sign = words.skip("-") ? "-" : "";
+    String digits = words.peek();
+    if (!digits.matches("[\\d.]+")) {
+      throw words.error("a value such as 5, \"text\", [1, 2] or Name(1, 2)");
+    }
+    words.skip(digits);
+    return new Literal(Form.NUMBER, sign + digits, List.of());
+  }
+
+  private static Literal readEntry(Words words) {
+    Literal key = read(words);
+    words.expect(":");
+    return new Literal(Form.ENTRY, "", List.of(key, read(words)));
+  }
+
+  private static List<Literal> readParts(Words words, String end, Function<Words, Literal> part) {
+    List<Literal> parts = new ArrayList<>();
+    if (!words.nextIs(end)) {
+      do {
+        parts.add(part.apply(words));
+      } while (words.skip(","));
+    }
+    words.expect(end);
+    return parts;
+  }
+
+  /** Returns whether a reply is this value. The order within sets and maps does not count. */
+  boolean matches(Literal reply) {
+    if (form != (reply.form == Form.SET ? Form.LIST : reply.form)) {
+      return false;
+    }
+    if (form == Form.NUMBER) {
+      return new BigDecimal(text).compareTo(new BigDecimal(reply.text)) == 0;
+    }
+    boolean anyOrder = reply.form == Form.SET || reply.form == Form.MAP;
+    List<Literal> left = new ArrayList<>(reply.parts);
+    for (Literal part : parts) {
+      Optional<Literal> same =
+          left.stream().limit(anyOrder ? left.size() : 1).filter(part::matches).findFirst();
+      if (same.isEmpty()) {
+        return false;
+      }
+      left.remove(same.get());
+    }
+    return left.isEmpty() && text.equals(reply.text);
+  }
+
+  @Override
+  public String toString() {
+    List<String> each = parts.stream().map(Literal::toString).toList();
+    String all = String.join(form == Form.ENTRY ? ": " : ", ", each);
+    return switch (form) {
+      case NUMBER -> text;
+      case TEXT -> Words.quote(text);
+      case NAME -> parts.isEmpty() ? text : text + "(" + all + ")";
+      case LIST, SET -> "[" + all + "]";
+      case MAP -> "{" + all + "}";
+      case ENTRY -> all;
+    };
+  }
+}
