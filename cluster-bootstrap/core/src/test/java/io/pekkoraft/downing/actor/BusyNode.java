@@ -4,16 +4,19 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
@@ -36,6 +39,9 @@ final class BusyNode {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(), "busy", ConfigFactory.load(ConfigFactory.parseString(args[1])));
+    // With min-nr-of-members instead, a new shard coordinator would wait for three regions too.
+    Waiting.until(
+        "three nodes are up", () -> countUp(system) == 3, () -> Cluster.get(system).state());
     switch (Batch.valueOf(args[0])) {
       case SINGLETON_HANDLER ->
           ClusterSingleton.get(system)
@@ -46,6 +52,12 @@ final class BusyNode {
           system.systemActorOf(
               classicManager(system), "app", DispatcherSelector.defaultDispatcher());
     }
+  }
+
+  private static long countUp(ActorSystem<?> system) {
+    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+        .filter(member -> member.status().equals(MemberStatus.up()))
+        .count();
   }
 
   private static void askEntityForever(ActorSystem<?> system) {

@@ -82,7 +82,7 @@ class BusyShutdownIT {
         """
         pekko.actor.provider = cluster
         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %4$d }
-        pekko.cluster { seed-nodes = ["pekko://busy@127.0.0.1:%1$d"], min-nr-of-members = 3 }
+        pekko.cluster.seed-nodes = ["pekko://busy@127.0.0.1:%1$d"]
         pekko-raft.node {
           id = n%5$d
           data-dir = "%6$s/n%5$d"
