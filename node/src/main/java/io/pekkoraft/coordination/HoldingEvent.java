@@ -8,7 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface HoldingEvent {
   String name();
 
-  /** An offered name was given to this session. */
+  /** This session was assigned a name that it had offered to hold. */
   record Assigned(String name, long token) implements HoldingEvent {}
 
   /**
@@ -35,7 +35,8 @@ public sealed interface HoldingEvent {
   record LeaseLost(String name, String owner, long token, String reason) implements HoldingEvent {}
 
   /**
-   * The location of a watched name has changed. An empty path means that no instance is available.
+   * The location of a watched name has changed. {@code instance.path()} is empty if no instance is
+   * available.
    */
   record Located(String name, Instance instance) implements HoldingEvent {}
 }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *                    chain hash before the first entry (8 bytes), run of entries
  *                +16 longest leader stickiness promised, in nanoseconds (counter)
  *                +32 this member needs readmission; no field
- *                +64 starts: count; for each member, incarnation (8 bytes), newest start
+ *                +64 the latest process starts: count; for each, member, incarnation (8 bytes),
+ *                    start number
  * 3 snapshot   founded (as in 1, without the type), snapshot
  * </pre>
  *

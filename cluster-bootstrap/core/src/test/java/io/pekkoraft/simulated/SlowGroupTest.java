@@ -43,7 +43,7 @@ class SlowGroupTest extends SleepFixture {
   void a_leader_is_elected_although_flushes_take_1500_ms(int slowFollowers) {
     ApplicationCluster cluster = start(kit(AWAKE));
     cluster.elapse(Duration.ofSeconds(1));
-    Duration step = Duration.ofMillis(500); // a write takes three steps
+    Duration step = Duration.ofMillis(500); // a log write takes three disk operations
     for (String name : cluster.others(leader()).subList(0, slowFollowers)) {
       cluster.machine(name).disk().setLatency(step, step);
     }
@@ -62,7 +62,7 @@ class SlowGroupTest extends SleepFixture {
     write(others.get(0), ADD, LIMIT);
   }
 
-  // --- a sleeping group whose messages wait in a queue
+  // --- a sleeping group whose messages are delayed
 
   @ParameterizedTest
   @ValueSource(ints = {150, 300, 1000, 2000})
@@ -75,7 +75,8 @@ class SlowGroupTest extends SleepFixture {
     long late = messagesOfOneWrite();
 
     assertThat(leadership().term()).isEqualTo(term);
-    // Falling asleep takes three round trips, with 16 heartbeats and answers in each second.
+    // The group needs three round trips (six delays) to fall asleep. Until then, it sends 16
+    // heartbeats and replies per second.
     assertThat(late).isLessThanOrEqualTo(Math.max(inTime, 30 + 16 * 6L * lateMillis / 1000));
   }
 
@@ -102,7 +103,7 @@ class SlowGroupTest extends SleepFixture {
     cluster.elapse(Duration.ofSeconds(2));
 
     long toEachFollower = (messages - before) / 4;
-    assertThat(toEachFollower).as("one in 200 to 250 ms").isBetween(8L, 10L);
+    assertThat(toEachFollower).as("heartbeats, one every 200 to 250 ms").isBetween(8L, 10L);
   }
 
   @Test

@@ -161,7 +161,7 @@ public class FencedTest {
   void a_frozen_transaction_neither_delays_the_successor_nor_commits(int level)
       throws SQLException {
     try (Connection frozen = begin(instance(1), level, 1)) {
-      frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // fixes the snapshot
+      frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes its snapshot
       instance(2);
       assertThatThrownBy(() -> frozen.setTransactionIsolation(level))
           .hasMessageContaining("roll back");
@@ -188,7 +188,7 @@ public class FencedTest {
   void a_stale_or_repeated_claim_does_not_disturb_the_present_instance(int level)
       throws SQLException {
     try (Connection present = begin(instance(2), level, 1)) {
-      present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // fixes the snapshot
+      present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes its snapshot
       assertThatThrownBy(() -> instance(1)).isInstanceOf(StaleTokenException.class);
       instance(2);
       present.commit();

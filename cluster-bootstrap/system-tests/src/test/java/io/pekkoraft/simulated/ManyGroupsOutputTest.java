@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the logging, status page, health and metrics of many groups. {@code -Draft.groups=1000}
- * sets the full size.
+ * runs it with 1,000 groups instead of 40.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

@@ -28,7 +28,7 @@ public final class VersionUpgrade {
   /** The active version, or 0 until all entries of earlier terms have been applied. */
   private int activeVersion;
 
-  /** Whether the log contains an epoch, which a member must support in order to apply it. */
+  /** Whether the log contains an epoch entry. Only members that support epochs can apply it. */
   private boolean hasEpoch;
 
   /** Whether the log contains a key limit, which even witnesses must support. */

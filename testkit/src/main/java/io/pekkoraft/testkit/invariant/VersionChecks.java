@@ -9,7 +9,7 @@ import io.pekkoraft.testkit.engine.Simulator;
 
 /**
  * Checks that a state machine version is activated only if every member supports it (invariant
- * I39). A member that supported the version and was then downgraded counts too.
+ * I39). A member still counts as supporting the version if it was downgraded later.
  */
 public final class VersionChecks {
   private final Simulator simulation;

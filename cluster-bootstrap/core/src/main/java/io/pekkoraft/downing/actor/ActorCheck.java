@@ -29,7 +29,9 @@ final class ActorCheck {
   /** The shard regions and managers whose first actor has been checked. */
   private final Set<ActorPath> checked = ConcurrentHashMap.newKeySet();
 
-  /** The actors that are about to start a child, with the advice for a child without the gate. */
+  /**
+   * Maps each actor that will start a child to the advice that is logged if the child is not gated.
+   */
   private final Map<ActorRef, String> parents = new ConcurrentHashMap<>();
 
   ActorCheck(LeasePaths names, Set<ActorRef> gated) {

@@ -99,7 +99,7 @@ public final class WalIndex {
     lost.clear();
   }
 
-  /** Records that an id is new, and so has lost nothing. */
+  /** Records that an id was never used, so that it stays writable after damage to the log. */
   public synchronized void neverUsed(String persistenceId) {
     lost.remove(persistenceId);
     if (!persistenceId.isEmpty()) {

@@ -191,7 +191,7 @@ final class Operations {
     }
   }
 
-  /** Records that an id is new, and so has lost nothing. */
+  /** Records that an id was never used, so that it stays writable after damage to the log. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   record NeverUsed(String persistenceId, byte[] id, WalCallback outcome) implements WalOperation {
     @Override

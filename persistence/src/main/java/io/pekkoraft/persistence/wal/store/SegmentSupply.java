@@ -30,8 +30,8 @@ final class SegmentSupply {
   private final Storage storage;
 
   /**
-   * The maximum number of cached stamp tables. Each takes half a MiB, and only a few segments will
-   * be recycled soon.
+   * The maximum number of segments whose sector checksums are cached. Each table takes half a MiB,
+   * and only a few segments will be recycled soon.
    */
   private static final int MAX_CACHED_STAMPS = 4;
 
@@ -166,7 +166,7 @@ final class SegmentSupply {
     }
   }
 
-  /** Throws if the segment does not fit on the disk, after deleting its partial file. */
+  /** If the segment does not fit on the disk, deletes its partial file and throws. */
   private void requireSpace(long segment, int size, int begun) throws IOException {
     long usable = storage.usableBytes();
     if (usable - settings.freeSpaceReserve() < size - begun) {
