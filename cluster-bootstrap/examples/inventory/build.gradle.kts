@@ -17,6 +17,7 @@ dependencies {
   testImplementation(platform("org.junit:junit-bom:5.13.4"))
   testImplementation("org.junit.jupiter:junit-jupiter")
   testImplementation("org.assertj:assertj-core:3.27.7")
+  testImplementation("org.apache.pekko:pekko-actor-testkit-typed_2.13")
   testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.Determinism;
 import io.pekkoraft.testkit.DeterminismViolation;
@@ -32,6 +33,31 @@ class InventoryTest {
     assertThat(doubtful.isCommitted()).isFalse();
     assertThat(cluster.stateMachine(old, Inventory.class).holder("lamp")).isEqualTo("bob");
     assertThat(shop.call(next, "reserve lamp cid")).isEqualTo("refused");
+  }
+
+  @RaftTest(stateMachine = Inventory.class)
+  void at_most_one_customer_gets_the_item_in_every_order(Cluster cluster) {
+    TypedClient<String, String> shop =
+        cluster.client(command -> command.getBytes(UTF_8), b -> new String(b, UTF_8));
+    String leader = cluster.awaitLeader();
+    cluster.awaitConverged();
+    cluster.hold(ForwardProposal.class); // requests on their way from a follower to the leader
+    List<Request<String>> requests =
+        cluster.others(leader).stream()
+            .map(member -> shop.propose(member, "reserve lamp customer-of-" + member))
+            .toList();
+
+    cluster
+        .inEveryOrder()
+        .orLost()
+        .orDoubled()
+        .with("restart", () -> cluster.restart(leader))
+        .run();
+    cluster.checkRecovery();
+
+    assertThat(requests)
+        .filteredOn(request -> request.isCommitted() && request.result().equals("done"))
+        .hasSizeLessThan(2);
   }
 
   private static final List<byte[]> COMMANDS =

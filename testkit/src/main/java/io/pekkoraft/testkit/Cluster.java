@@ -28,10 +28,13 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.engine.WrittenLogs;
 import io.pekkoraft.testkit.fault.RandomFaults;
+import io.pekkoraft.testkit.fault.RecordedWorld;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmSetup;
 import io.pekkoraft.testkit.fault.SwarmWorld;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.search.FaultPeriod;
+import io.pekkoraft.testkit.search.Story;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
@@ -39,6 +42,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -125,9 +129,7 @@ public final class Cluster extends MessagesInHand {
   static Cluster through(Simulator simulation) {
     Cluster cluster = new Cluster(simulation);
     UnaryOperator<Envelope> codec = SwarmSetup.codec();
-    simulation
-        .network()
-        .setWire(envelope -> cluster.leaves(WireForms.toWire(codec.apply(envelope))));
+    simulation.network().setWire(envelope -> WireForms.toWire(codec.apply(envelope)));
     return cluster;
   }
 
@@ -193,6 +195,7 @@ public final class Cluster extends MessagesInHand {
    * happened.
    */
   public void elapse(Duration time) {
+    choices().checkTime();
     requests.startQueued();
     simulation.elapse(time);
   }
@@ -222,14 +225,17 @@ public final class Cluster extends MessagesInHand {
    * @throws AssertionError if the condition is not true within {@code limit} of virtual time
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
+    choices().checkTime();
     if (!simulation.await(condition, limit)) {
-      throw simulation.invariants().violation(what, "not within " + limit + keptBack());
+      throw simulation
+          .invariants()
+          .violation(null, what, Story.waitedInVain(what, limit), keptBack(), null);
     }
   }
 
   private String keptBack() {
     int held = simulation.network().held().size();
-    return held == 0 ? "" : "; " + held + " messages are held until they are released";
+    return held == 0 ? "" : held + " messages are held until they are released";
   }
 
   /**
@@ -298,6 +304,9 @@ public final class Cluster extends MessagesInHand {
    * @return the operation, which gets its outcome while virtual time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
+    simulation
+        .story()
+        .request("propose " + simulation.workload().describeCommand(command) + " through " + name);
     return simulation.operations().propose(member(name), command, 0, timeout, outcome -> {});
   }
 
@@ -362,6 +371,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Proposes a generated command of 16 bytes through a member, and returns at once. */
   public Operation propose(String name) {
+    simulation.story().request("propose a command through " + name);
     return simulation.operations().propose(member(name), 16, TIMEOUT);
   }
 
@@ -374,6 +384,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Requests a leadership transfer, and returns at once; see {@link TransferOperation#outcome}. */
   public TransferOperation transfer(String from, String to) {
+    step("transfer the leadership from " + from + " to " + to);
     return simulation.operations().transfer(member(from), NodeId.of(to), TIMEOUT);
   }
 
@@ -390,6 +401,7 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the command gets no reply
    */
   public <R> R ask(String member, Command<R> command) {
+    simulation.story().request("ask " + command + " through " + member);
     return await(anyRef(member).ask(command));
   }
 
@@ -400,6 +412,7 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the query gets no reply
    */
   public <R> R read(String member, Query<R> query) {
+    simulation.story().request("read " + query + " through " + member);
     return await(anyRef(member).read(query));
   }
 
@@ -492,6 +505,7 @@ public final class Cluster extends MessagesInHand {
    */
   public MembersOperation changeMembers(
       String through, List<String> voters, List<String> learners) {
+    step("change the voters to " + voters + " and the learners to " + learners);
     return simulation
         .operations()
         .changeMembers(
@@ -523,26 +537,34 @@ public final class Cluster extends MessagesInHand {
 
   /** Drops all messages from one member to another. The opposite direction still works. */
   public void cutOneWay(String from, String to) {
+    step("cut " + from + "->" + to);
     simulation.network().cutOneWay(member(from).index(), member(to).index());
     simulation.noteWorld("cut " + from + " -> " + to);
   }
 
   /** Drops all messages between two members, in both directions. */
   public void cut(String one, String other) {
+    step("cut between " + one + " and " + other);
+    cutLink(one, other);
+  }
+
+  private void cutLink(String one, String other) {
     simulation.network().cut(member(one).index(), member(other).index());
     simulation.noteWorld("cut " + one + " - " + other);
   }
 
   /** Splits the network in two: the given members on one side, and all others on the other. */
   public void partition(String... side) {
+    step("partition " + List.of(side) + " from " + others(side));
     for (String name : side) {
-      others(side).forEach(other -> cut(name, other));
+      others(side).forEach(other -> cutLink(name, other));
     }
   }
 
   /** Drops all messages from and to a member. */
   public void isolate(String name) {
-    others(name).forEach(other -> cut(name, other));
+    step("isolate " + name);
+    others(name).forEach(other -> cutLink(name, other));
   }
 
   /**
@@ -550,6 +572,7 @@ public final class Cluster extends MessagesInHand {
    * Holds and their messages stay until {@link #releaseAll} or {@link #calm}.
    */
   public void heal() {
+    step("heal");
     simulation.network().healAll();
     simulation.network().rules().clear();
     simulation.noteWorld("heal");
@@ -561,6 +584,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the member is already down
    */
   public void crash(String name) {
+    step("crash " + name);
     member(name).running();
     member(name).crash();
   }
@@ -571,6 +595,7 @@ public final class Cluster extends MessagesInHand {
    * @param written whether that write reaches the disk
    */
   public void crash(String name, boolean written) {
+    step("crash " + name);
     member(name).running().storage().decideInFlight(written);
     member(name).crash();
   }
@@ -581,13 +606,15 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the member is running
    */
   public void start(String name) {
+    step("start " + name);
     member(name).start();
   }
 
   /** Kills a member's process if it is running, and starts it again. */
   public void restart(String name) {
+    step("restart " + name);
     member(name).crash();
-    start(name);
+    member(name).start();
   }
 
   /**
@@ -607,12 +634,14 @@ public final class Cluster extends MessagesInHand {
    * clock keeps running.
    */
   public void pause(String name) {
+    step("pause " + name);
     member(name).running();
     member(name).pause();
   }
 
   /** Lets a paused member continue. */
   public void resume(String name) {
+    step("resume " + name);
     member(name).resume();
   }
 
@@ -625,6 +654,7 @@ public final class Cluster extends MessagesInHand {
    *     does not take part
    */
   public void fireElectionTimer(String name) {
+    step("fire the election timer of " + name);
     member(name).running().timers().fireElectionTimer();
     simulation.elapse(Duration.ZERO);
   }
@@ -671,6 +701,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the member is running, or has no entry outside a snapshot
    */
   public void damage(String name) {
+    step("damage the log of " + name);
     SimulatedMember node = member(name);
     if (node.isRunning() || !node.disk().damageLastEntry()) {
       throw new IllegalStateException(
@@ -686,16 +717,19 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the member is running
    */
   public void wipe(String name) {
+    step("wipe the disk of " + name);
     member(name).wipe();
   }
 
   /** Keeps the member's writes from reaching its disk, until {@link #releaseWrites}. */
   public void holdWrites(String name) {
+    step("hold the writes of " + name);
     member(name).running().storage().holdWrites();
   }
 
   /** Lets the member's writes reach its disk again. */
   public void releaseWrites(String name) {
+    step("release the writes of " + name);
     member(name).running().storage().releaseWrites();
   }
 
@@ -703,16 +737,19 @@ public final class Cluster extends MessagesInHand {
    * Blocks the member's state machine until {@link #releaseStateMachine} or the end of its process.
    */
   public void holdStateMachine(String name) {
+    step("hold the state machine of " + name);
     member(name).running().hangStateMachine(true);
   }
 
   /** Lets a blocked state machine continue. */
   public void releaseStateMachine(String name) {
+    step("release the state machine of " + name);
     member(name).running().hangStateMachine(false);
   }
 
   /** Makes the member's disk {@code factor} times slower, until its process ends. */
   public void slowDisk(String name, int factor) {
+    step("slow the disk of " + name + " by a factor of " + factor);
     if (factor < 1) {
       throw new IllegalArgumentException("the slowdown factor must be at least 1, not " + factor);
     }
@@ -724,6 +761,7 @@ public final class Cluster extends MessagesInHand {
    * then on the member does not take part until it is {@link #restart restarted}.
    */
   public void failNextWrite(String name) {
+    step("fail the next write of " + name);
     member(name).running().storage().failNextWrite();
   }
 
@@ -742,9 +780,30 @@ public final class Cluster extends MessagesInHand {
    * passes. The faults follow from the seed, and they have ended when the method returns.
    * Meanwhile, clients propose the commands of {@link RaftTestKit#commands} through any member.
    * Call {@link #checkRecovery} afterwards to check that the group recovers.
+   *
+   * <p>If the time is at least a minute, even seeds first cut off or pause one member after the
+   * other for 15 s.
    */
   public void faults(Duration time) {
-    new RandomFaults(simulation, new SplittableRandom(simulation.random().nextLong())).run(time);
+    injectFaults(time, null);
+  }
+
+  /**
+   * Like {@link #faults(Duration)}, but injects only the given faults, for a regression test.
+   *
+   * @param steps one fault on each line, as a failure report prints them, such as {@code at 4 s for
+   *     15 s: isolate leader}. The times count from this call
+   * @throws IllegalArgumentException if a step is not valid
+   */
+  public void faults(Duration time, String steps) {
+    injectFaults(time, Objects.requireNonNull(steps, "steps"));
+  }
+
+  private void injectFaults(Duration time, @Nullable String steps) {
+    SplittableRandom random = new SplittableRandom(simulation.random().nextLong());
+    FaultPeriod period = new FaultPeriod(choices(), time, simulation::schedule);
+    RecordedWorld world = new RecordedWorld(simulation, period);
+    new RandomFaults(simulation, random, world, period.start(steps, simulation.seed())).run(time);
   }
 
   /**
@@ -765,6 +824,7 @@ public final class Cluster extends MessagesInHand {
    * @throws InvariantViolation if one of these does not happen; the message says which
    */
   public void checkRecovery() {
+    step("check the recovery");
     calm();
     new Recovery(simulation).check(() -> {});
   }
@@ -773,7 +833,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Returns a human-readable report of the members and of the last events of the run. */
   public String report(String headline) {
-    return simulation.report(headline, "");
+    return simulation.fullReport(headline, "");
   }
 
   /** Returns the name of the leader of the highest term, or null if there is none. */

@@ -5,6 +5,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.EventQueue;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.search.OrderDelivery;
 import java.time.Duration;
 
 /**
@@ -56,11 +57,13 @@ public final class HeldMessage<M extends PeerMessage> {
     if (simulation.network().release(this::isThis, 1) == 0) {
       throw new IllegalStateException("the message was released or discarded before: " + this);
     }
+    step("release");
     simulation.elapse(Duration.ZERO);
   }
 
   /** Delivers a copy before this method returns. The message itself is not affected. */
   public void deliverCopy() {
+    step("deliver a copy of");
     simulation.scheduleAt(
         simulation.nowNanos(),
         simulation.node(envelope.header().to()),
@@ -78,6 +81,25 @@ public final class HeldMessage<M extends PeerMessage> {
     if (!simulation.network().held().removeIf(this::isThis)) {
       throw new IllegalStateException("the message was released or discarded before: " + this);
     }
+    step("lose");
+    simulation.tell(listener -> listener.lost(envelope));
+  }
+
+  private void step(String verb) {
+    simulation.story().step(verb + " " + name(envelope));
+  }
+
+  static String name(Envelope envelope) {
+    return envelope.message().getClass().getSimpleName()
+        + " "
+        + envelope.header().from()
+        + "->"
+        + envelope.header().to();
+  }
+
+  OrderDelivery.Message inOrder() {
+    return new OrderDelivery.Message(
+        envelope, name(envelope), this::release, this::deliverCopy, this::discard);
   }
 
   @Override

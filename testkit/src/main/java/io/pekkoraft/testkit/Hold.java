@@ -25,6 +25,11 @@ public final class Hold<M extends PeerMessage> {
     this.where = where;
     this.matches = envelope -> kind.isInstance(envelope.message()) && filter.test(envelope);
     simulation.network().hold(matches);
+    simulation.story().step("hold " + kind.getSimpleName() + where);
+  }
+
+  boolean matches(Envelope envelope) {
+    return matches.test(envelope);
   }
 
   /** Returns a copy of the list of held messages, in the order in which they were sent. */
@@ -68,7 +73,9 @@ public final class Hold<M extends PeerMessage> {
    * released.
    */
   public void end() {
-    simulation.network().holdNoMore(matches);
+    if (simulation.network().holdNoMore(matches)) {
+      simulation.story().step("stop holding " + kind.getSimpleName() + where);
+    }
   }
 
   static String all(List<Envelope> held) {

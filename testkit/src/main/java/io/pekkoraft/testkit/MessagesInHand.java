@@ -9,6 +9,10 @@ import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.testkit.engine.EventQueue;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.StoryListener;
+import io.pekkoraft.testkit.search.Choices;
+import io.pekkoraft.testkit.search.OrderDelivery;
+import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,21 +22,32 @@ import org.apache.pekko.annotation.InternalApi;
 /** The methods of {@link Cluster} that hold, delay, drop, duplicate and inject messages. */
 @StableApi
 abstract class MessagesInHand {
+  private static final int MOST_ORDERS = 10_000;
+
   private final Simulator simulation;
+  private final Choices choices;
   private final Simulation handle;
   private final List<Envelope> left = new ArrayList<>();
 
   MessagesInHand(Simulator simulation) {
     this.simulation = simulation;
     this.handle = new Simulation(simulation);
-    simulation.network().setWire(this::leaves);
+    this.choices =
+        new Choices(
+            simulation.story(),
+            () -> simulation.nodes().stream().map(node -> node.id().value()).toList());
+    simulation.network().recordWith(left::add);
+    simulation.listen(new StoryListener(simulation.story()));
   }
 
-  /** Records a sent message. */
   @InternalApi
-  public final Envelope leaves(Envelope envelope) {
-    left.add(envelope);
-    return envelope;
+  public final Choices choices() {
+    return choices;
+  }
+
+  /** Adds a step of the test to the failure report. */
+  final void step(String text) {
+    simulation.story().step(text);
   }
 
   /** Returns all messages sent since the start, including lost ones, oldest first. */
@@ -85,6 +100,30 @@ abstract class MessagesInHand {
     return new Hold<>(simulation, kind, where, filter);
   }
 
+  /**
+   * Prepares to run the test once for each order of the held messages; see {@link Orders}.
+   *
+   * @param holds the holds whose messages take part. If none is given, all held messages take part
+   */
+  public Orders inEveryOrder(Hold<?>... holds) {
+    List<Hold<?>> given = List.of(holds);
+    return new Orders(
+        new OrderDelivery(
+            choices,
+            () -> heldBy(given),
+            () -> simulation.elapse(OrderDelivery.GAP),
+            given.isEmpty() ? this::holdNoMore : () -> given.forEach(Hold::end),
+            MOST_ORDERS));
+  }
+
+  private List<OrderDelivery.Message> heldBy(List<Hold<?>> holds) {
+    return simulation.network().held().stream()
+        .filter(
+            envelope -> holds.isEmpty() || holds.stream().anyMatch(hold -> hold.matches(envelope)))
+        .map(envelope -> new HeldMessage<>(simulation, envelope, envelope.message()).inOrder())
+        .toList();
+  }
+
   private Predicate<Envelope> between(String from, String to) {
     NodeId sender = member(from).id();
     NodeId receiver = member(to).id();
@@ -97,22 +136,26 @@ abstract class MessagesInHand {
    * until {@link Cluster#heal}.
    */
   public void delay(Class<? extends PeerMessage> kind, Duration by) {
+    step("delay " + kind.getSimpleName() + " by " + Story.seconds(by.toNanos()));
     simulation.network().rules().delay(e -> kind.isInstance(e.message()), by.toNanos());
   }
 
   /** Drops all messages of this kind, until {@link Cluster#heal}. */
   public void drop(Class<? extends PeerMessage> kind) {
+    step("drop " + kind.getSimpleName());
     simulation.network().rules().lose(e -> kind.isInstance(e.message()));
   }
 
   /** Drops the messages of this kind from one member to another, until {@link Cluster#heal}. */
   public void drop(Class<? extends PeerMessage> kind, String from, String to) {
+    step("drop " + kind.getSimpleName() + " " + from + "->" + to);
     Predicate<Envelope> link = between(from, to);
     simulation.network().rules().lose(e -> kind.isInstance(e.message()) && link.test(e));
   }
 
   /** Delivers each message of this kind twice, until {@link Cluster#heal}. */
   public void duplicate(Class<? extends PeerMessage> kind) {
+    step("duplicate " + kind.getSimpleName());
     simulation.network().rules().copy(e -> kind.isInstance(e.message()), 1);
   }
 
@@ -121,26 +164,33 @@ abstract class MessagesInHand {
    * other, until {@link Cluster#heal}.
    */
   public void reorder(Duration longest) {
+    step("reorder messages by up to " + Story.seconds(longest.toNanos()));
     simulation.network().rules().disorder(envelope -> true, longest.toNanos());
   }
 
   /** Stops keeping back new messages. Messages that are already held stay held. */
   public void holdNoMore() {
+    step("stop holding messages");
     simulation.network().holdNoMore();
   }
 
   /** Prevents all other members from winning a pre-vote, until {@link #holdNoMore}. */
   public void onlyMayWin(String name) {
-    hold(PreVoteReply.class, "", envelope -> !envelope.header().to().equals(NodeId.of(name)));
+    hold(
+        PreVoteReply.class,
+        " to all but " + name,
+        envelope -> !envelope.header().to().equals(NodeId.of(name)));
   }
 
   /** Drops all held messages. */
   public void discardHeld() {
+    step("lose all held messages");
     simulation.network().discardHeld();
   }
 
   /** Delivers the oldest held message of this kind from one member to another now. */
   public void release(Class<? extends PeerMessage> kind, String from, String to) {
+    step("release " + kind.getSimpleName() + " " + from + "->" + to);
     Predicate<Envelope> link = between(from, to);
     int released =
         simulation
@@ -155,7 +205,10 @@ abstract class MessagesInHand {
 
   /** Delivers all held messages in order, and stops keeping back new ones. */
   public void releaseAll() {
-    holdNoMore();
+    if (!simulation.network().held().isEmpty()) {
+      step("release all held messages");
+    }
+    simulation.network().holdNoMore();
     simulation.network().release(envelope -> true, Integer.MAX_VALUE);
     simulation.elapse(Duration.ZERO);
   }
@@ -196,6 +249,7 @@ abstract class MessagesInHand {
 
   /** Delivers a message now, for example one that was lost or has already been delivered. */
   public void deliver(Envelope envelope) {
+    step("inject " + HeldMessage.name(envelope));
     simulation.scheduleAt(
         simulation.nowNanos(),
         simulation.node(envelope.header().to()),

@@ -361,8 +361,11 @@ public final class RaftTestKit {
       worst = Math.max(worst, Math.abs(rate - 1));
     }
     Simulator simulation = CheckedSimulator.of(members, settings, worst, seed, how);
-    if (drift == 0) {
-      simulation.nodes().forEach(node -> node.clock().runAt(1, 0));
+    if (worst > drift) {
+      // The rates were drawn for the worst clock, but all other clocks must stay within the drift.
+      for (SimulatedMember node : simulation.nodes()) {
+        node.clock().runAt(1 + (node.clock().rate() - 1) * drift / worst, 0);
+      }
     }
     Cluster cluster = Cluster.through(simulation);
     clocks.forEach((member, rate) -> cluster.member(member).clock().runAt(rate, 0));

@@ -10,6 +10,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -370,5 +371,44 @@ class ClusterTest {
         new PeerMessage.ReadIndexReply(group.term(elected), 0, 0));
 
     assertThat(group.leader()).isNull();
+  }
+
+  @Test
+  void sent_messages_are_recorded_whatever_the_wire_is() {
+    Cluster wired = Cluster.of(3);
+    wired.simulation().network().setWire(envelope -> envelope);
+    assertThat(wired.sent(wired.awaitLeader(), VoteRequest.class)).isNotEmpty();
+  }
+
+  @Test
+  void one_fast_clock_does_not_widen_the_drift_of_the_others() {
+    Cluster drifting = RaftTestKit.protocol().members(9).drift(0.01).clock("a", 1.4).start();
+    assertThat(drifting.others("a"))
+        .allSatisfy(name -> assertThat(drifting.member(name).clock().rate()).isBetween(0.99, 1.01));
+  }
+
+  @Test
+  void a_report_describes_a_command_without_the_fields_of_its_session_request() {
+    Cluster keyed = RaftTestKit.of(HashStateMachine::new).start();
+    keyed.await(
+        keyed
+            .group(keyed.awaitLeader())
+            .proposeOnce(
+                "key", Duration.ofMinutes(1), new byte[] {'h', 'i'}, Duration.ofSeconds(5)));
+    assertThat(keyed.report("").lines().filter(line -> line.contains("commands: ")))
+        .hasSizeGreaterThan(1)
+        .allMatch(line -> line.endsWith("\"hi\" (2 B)"));
+  }
+
+  @Test
+  void a_long_story_keeps_the_hold_and_omits_requests() {
+    Cluster busy = Cluster.of(3);
+    busy.every(Duration.ofMillis(10), () -> busy.propose("a"));
+    busy.elapse(3_000);
+    busy.hold(VoteRequest.class);
+    busy.elapse(3_000);
+    assertThat(busy.choices().story().text())
+        .contains("becomes leader", "hold VoteRequest")
+        .hasLineCount(25);
   }
 }

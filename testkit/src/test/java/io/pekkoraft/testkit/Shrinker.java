@@ -1,11 +1,9 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.fault.StepKind;
+import io.pekkoraft.testkit.search.DeltaDebugging;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -138,29 +136,13 @@ final class Shrinker {
   }
 
   private void fewerKinds() {
-    Set<StepKind> kinds = EnumSet.noneOf(StepKind.class);
-    best.plan().steps().forEach(step -> kinds.add(step.kind()));
-    for (StepKind kind : kinds) {
-      Plan plan = best.plan();
-      accept(plan.with(plan.steps().stream().filter(step -> step.kind() != kind).toList()));
-    }
+    DeltaDebugging.removeKinds(
+        () -> best.plan().steps(), Step::kind, steps -> accept(best.plan().with(steps)));
   }
 
-  /** Tries to remove blocks of consecutive steps, halving the block size in each round. */
   private void fewerSteps() {
-    for (int length = Math.max(1, best.plan().steps().size() / 2); ; length /= 2) {
-      int from = 0;
-      while (from < best.plan().steps().size() && hasTime()) {
-        List<Step> fewer = new ArrayList<>(best.plan().steps());
-        fewer.subList(from, Math.min(from + length, fewer.size())).clear();
-        if (!accept(best.plan().with(fewer))) {
-          from += length;
-        }
-      }
-      if (length <= 1) {
-        return;
-      }
-    }
+    DeltaDebugging.removeBlocks(
+        () -> best.plan().steps(), steps -> accept(best.plan().with(steps)));
   }
 
   /** Shortens the gap before each step, and before the end of the faults. */

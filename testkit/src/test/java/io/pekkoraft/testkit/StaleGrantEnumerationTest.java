@@ -1,31 +1,24 @@
 package io.pekkoraft.testkit;
 
+import static io.pekkoraft.api.RaftStatus.Role.FOLLOWER;
+import static io.pekkoraft.api.RaftStatus.Role.PRE_CANDIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
-import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
-import io.pekkoraft.testkit.quality.QualityFigures;
-import io.pekkoraft.testkit.scenario.Stage;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.pekkoraft.testkit.junit.RaftTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Checks every delivery order of the race in {@link StaleGrantTest}.
@@ -38,289 +31,130 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("sweep")
 class StaleGrantEnumerationTest {
-  private static final String LEADER = "a";
-  private static final String ASKER = "b";
+  private String leader = "";
+  private String asker = "";
+  private long term;
 
-  /** A message in flight to the member that asks for pre-votes. */
-  private enum InFlight {
-    GRANT_C("c", true),
-    GRANT_D("d", true),
-    GRANT_E("e", true),
-    /** The old grants belong to the previous round. */
-    OLD_GRANT_C("c", false),
-    OLD_GRANT_D("d", false),
-    HEARTBEAT("", false),
-    APPEND("", false),
-    SNAPSHOT_PART("", false);
+  /** The steps that deliver a grant of the current round, without their verbs. */
+  private final Set<String> currentGrants = new HashSet<>();
 
-    final String voter;
-    final boolean counts;
+  @RaftTest(members = 5)
+  void in_every_order_only_current_grants_that_arrive_before_leader_contact_count(Cluster cluster) {
+    check(cluster, race(cluster, 3, 1, Heartbeat.class, AppendEntries.class));
+  }
 
-    InFlight(String voter, boolean counts) {
-      this.voter = voter;
-      this.counts = counts;
+  @RaftTest(members = 5)
+  void old_grants_do_not_replace_lost_ones(Cluster cluster) {
+    check(cluster, race(cluster, 2, 2, Heartbeat.class).orLost());
+  }
+
+  @RaftTest(members = 5)
+  void a_doubled_grant_counts_once(Cluster cluster) {
+    check(cluster, race(cluster, 2, 0, AppendEntries.class).orLost().orDoubled());
+  }
+
+  @RaftTest(members = 5)
+  void a_part_of_a_snapshot_is_leader_contact(Cluster cluster) {
+    check(
+        cluster,
+        race(cluster, 2, 0).orLost().orDoubled().with("snapshot", () -> sendSnapshot(cluster)));
+  }
+
+  @RaftTest
+  void one_grant_decides_among_three_members(Cluster cluster) {
+    check(cluster, race(cluster, 1, 1, Heartbeat.class).orLost().orDoubled());
+  }
+
+  @RaftTest
+  void each_kind_of_leader_contact_ends_the_round_among_three_members(Cluster cluster) {
+    check(
+        cluster,
+        race(cluster, 1, 1, Heartbeat.class, AppendEntries.class)
+            .orLost()
+            .with("snapshot", () -> sendSnapshot(cluster)));
+  }
+
+  /** Brings a follower into its second pre-vote round, with the given messages in flight to it. */
+  private Orders race(Cluster cluster, int current, int old, Class<?>... fromLeader) {
+    leader = cluster.awaitLeader();
+    cluster.commit(leader);
+    cluster.awaitConverged();
+    asker = cluster.others(leader).get(0);
+    term = cluster.term(asker);
+    List<String> voters = cluster.others(leader, asker);
+    voters.forEach(voter -> cluster.cut(leader, voter));
+    cluster.onlyMayWin(asker);
+    Hold<PeerMessage> contact = cluster.hold(PeerMessage.class, leader, asker);
+    Hold<PreVoteReply> grants = cluster.holdTo(PreVoteReply.class, asker);
+    cluster.elapse(150);
+    cluster.propose(leader);
+    cluster.elapse(10);
+    cluster.isolate(leader);
+    cluster.await(
+        "two rounds of grants",
+        Cluster.ELECTION_LIMIT,
+        () -> grants.messages().size() == 2 * voters.size());
+
+    Set<Class<?>> wanted = new HashSet<>(List.of(fromLeader));
+    for (HeldMessage<PeerMessage> held : contact.messages()) {
+      if (!wanted.remove(held.message().getClass())) {
+        held.discard();
+      }
     }
-
-    boolean isLeaderContact() {
-      return voter.isEmpty();
+    assertThat(wanted).isEmpty();
+    long oldRound = grants.messages().get(0).message().round();
+    for (HeldMessage<PreVoteReply> grant : grants.messages()) {
+      assertThat(grant.message().verdict().granted()).isTrue();
+      int voter = voters.indexOf(grant.from());
+      boolean isOld = grant.message().round() == oldRound;
+      if (voter >= (isOld ? old : current)) {
+        grant.discard();
+      } else if (!isOld) {
+        currentGrants.add(
+            "PreVoteReply " + grant.from() + "->" + asker + (voter < old ? " #2" : ""));
+      }
     }
+    assertThat(cluster.role(asker)).isEqualTo(PRE_CANDIDATE);
+    return cluster.inEveryOrder(contact, grants);
+  }
+
+  private void sendSnapshot(Cluster cluster) {
+    var snapshot =
+        new SnapshotDescriptor(
+            new LogPosition(term, 100), 1, cluster.configuration(), "100-1", 64, "0");
+    cluster.inject(
+        leader, asker, new InstallSnapshot(term, snapshot, 0, new Bytes(new byte[32]), 1, 0));
+  }
+
+  private static boolean isGrant(String step) {
+    return step.contains("PreVoteReply");
   }
 
   /** The model: an election starts if a majority grants before any message from the leader. */
-  private static boolean expectsElection(int size, List<InFlight> order) {
-    Set<String> granted = new HashSet<>();
-    for (InFlight flight : order) {
-      if (flight.isLeaderContact()) {
-        return false;
-      }
-      if (flight.counts) {
-        granted.add(flight.voter);
-      }
-      if (granted.size() + 1 > size / 2) {
-        return true;
-      }
-    }
-    return false;
+  private boolean expectsElection(int size, List<String> arrivals) {
+    long granted =
+        arrivals.stream()
+            .takeWhile(step -> isGrant(step))
+            .map(step -> step.substring(step.indexOf(' ') + 1))
+            .filter(currentGrants::contains)
+            .distinct()
+            .count();
+    return granted + 1 > size / 2;
   }
 
-  /**
-   * A group in which b has begun its second pre-vote round. The network holds the grants of both
-   * rounds, and the leader's messages.
-   */
-  private static final class Run {
-    final Stage stage;
-    final long term;
-    final HardState onDisk;
-    final long firstRound;
-
-    Run(int size) {
-      stage = new Stage(size, Cluster.SETTINGS, 0, "an order of stale grants");
-      stage.timeouts(ASKER, List.of(Duration.ofMillis(1200), Duration.ofMillis(1000)));
-      for (String other : stage.cluster().members().subList(2, size)) {
-        stage.timeouts(other, List.of(Duration.ofMillis(1950)));
-      }
-      stage.cluster().members().forEach(stage.cluster()::start);
-      must(
-          "a leads",
-          stage.await(() -> stage.cluster().member(LEADER).isLeader(), Cluster.ELECTION_LIMIT));
-      must(
-          "all members converge",
-          stage.await(() -> stage.isConverged(stage.cluster().members()), Duration.ofSeconds(1)));
-      stage.messages().hold(e -> isFrom(e, LEADER) && isLeaderContact(e.message()));
-      stage.messages().hold(e -> e.message() instanceof PreVoteReply);
-      stage.cluster().elapse(Duration.ofMillis(150));
-      stage.propose(LEADER, 16, Duration.ofSeconds(30), outcome -> {});
-      must("b starts a pre-vote", stage.await(this::isPreCandidate, Duration.ofSeconds(2)));
-      firstRound = latestRound();
-      must(
-          "b starts a second pre-vote",
-          stage.await(() -> latestRound() > firstRound, Duration.ofSeconds(2)));
-      stage.cluster().elapse(Duration.ofMillis(3));
-      term = stage.cluster().term(ASKER);
-      onDisk = stage.cluster().member(ASKER).disk().hardState();
+  private void check(Cluster cluster, Orders orders) {
+    HardState onDisk = cluster.member(asker).disk().hardState();
+    List<String> arrivals = orders.run().stream().filter(step -> !step.startsWith("lose")).toList();
+    boolean election = expectsElection(cluster.members().size(), arrivals);
+    if (!election && !arrivals.stream().allMatch(step -> isGrant(step))) {
+      assertThat(cluster.role(asker)).isEqualTo(FOLLOWER);
+      cluster.elapse(999 - 10L * arrivals.size()); // just under the election timeout
     }
-
-    private static void must(String what, boolean holds) {
-      assertThat(holds).as(what).isTrue();
-    }
-
-    private boolean isPreCandidate() {
-      return stage.cluster().role(ASKER) == RaftStatus.Role.PRE_CANDIDATE;
-    }
-
-    private long latestRound() {
-      return stage.messages().sent(e -> isFrom(e, ASKER)).stream()
-          .filter(e -> e.message() instanceof PeerMessage.PreVoteRequest)
-          .mapToLong(e -> ((PeerMessage.PreVoteRequest) e.message()).round())
-          .max()
-          .orElse(0);
-    }
-
-    private static boolean isFrom(Envelope envelope, String from) {
-      return envelope.header().from().value().equals(from);
-    }
-
-    private static boolean isLeaderContact(PeerMessage message) {
-      return message instanceof Heartbeat || message instanceof AppendEntries;
-    }
-
-    void deliver(InFlight flight) {
-      if (flight == InFlight.SNAPSHOT_PART) {
-        LogPosition position = new LogPosition(term, 100);
-        SnapshotDescriptor snapshot =
-            new SnapshotDescriptor(
-                position, 1, stage.simulation().configuration(), "100-1", 64, "0");
-        stage
-            .messages()
-            .inject(
-                LEADER,
-                ASKER,
-                new InstallSnapshot(term, snapshot, 0, new Bytes(new byte[32]), 1, 0),
-                null);
-        return;
-      }
-      List<Envelope> matching = stage.messages().held(e -> matches(e, flight));
-      must(flight + " is on its way", !matching.isEmpty());
-      stage.cluster().deliver(matching.get(0)); // stays held, so it can be delivered twice
-    }
-
-    private boolean matches(Envelope envelope, InFlight flight) {
-      if (!envelope.header().to().equals(NodeId.of(ASKER))) {
-        return false;
-      }
-      PeerMessage message = envelope.message();
-      if (flight.isLeaderContact()) {
-        return flight == InFlight.HEARTBEAT
-            ? message instanceof Heartbeat
-            : message instanceof AppendEntries append && !append.slice().isEmpty();
-      }
-      return message instanceof PreVoteReply reply
-          && reply.verdict().granted()
-          && isFrom(envelope, flight.voter)
-          && (reply.round() > firstRound) == flight.counts;
-    }
-
-    boolean stoodForElection() {
-      return !stage
-          .messages()
-          .sent(e -> isFrom(e, ASKER) && e.message() instanceof VoteRequest)
-          .isEmpty();
-    }
-  }
-
-  /** Runs one delivery order, and returns whether it led to an election. */
-  private static boolean play(int size, List<InFlight> order) {
-    Run run = new Run(size);
-    order.forEach(run::deliver);
-    boolean promoted = expectsElection(size, order);
-    assertThat(run.stoodForElection()).as("%s of %s", order, size).isEqualTo(promoted);
-    if (promoted) {
-      assertThat(run.stage.cluster().term(ASKER)).isEqualTo(run.term + 1);
-    } else {
-      boolean heard = order.stream().anyMatch(InFlight::isLeaderContact);
-      if (heard) {
-        assertThat(run.stage.cluster().role(ASKER)).isEqualTo(RaftStatus.Role.FOLLOWER);
-        run.stage.cluster().elapse(Duration.ofMillis(999)); // just under the election timeout
-        assertThat(run.stoodForElection()).as("%s of %s, later", order, size).isFalse();
-      }
-      assertThat(run.stage.cluster().term(ASKER)).isEqualTo(run.term);
-      assertThat(run.stage.cluster().member(ASKER).disk().hardState()).isEqualTo(run.onDisk);
-    }
-    run.stage.messages().dropHeld(e -> true);
-    run.stage.messages().holdNoMore();
-    boolean led =
-        run.stage.await(
-            () ->
-                run.stage.cluster().members().stream()
-                    .anyMatch(m -> run.stage.cluster().member(m).isLeader()),
-            Cluster.ELECTION_LIMIT);
-    assertThat(led).as("%s of %s: the group has a leader afterwards", order, size).isTrue();
-    return promoted;
-  }
-
-  /**
-   * Runs each distinct order of each subset of the remaining messages. Counts the runs without an
-   * election in {@code counts[0]}, and the others in {@code counts[1]}.
-   */
-  private static void enumerate(
-      int size, List<InFlight> chosen, SortedMap<InFlight, Integer> left, long[] counts) {
-    counts[play(size, chosen) ? 1 : 0]++;
-    for (InFlight next : List.copyOf(left.keySet())) {
-      TreeMap<InFlight, Integer> rest = new TreeMap<>(left);
-      rest.merge(next, -1, (one, other) -> one + other == 0 ? null : one + other);
-      List<InFlight> longer = new ArrayList<>(chosen);
-      longer.add(next);
-      enumerate(size, longer, rest, counts);
-    }
-  }
-
-  private static long[] enumerate(int size, InFlight... flights) {
-    TreeMap<InFlight, Integer> left = new TreeMap<>();
-    for (InFlight flight : flights) {
-      left.merge(flight, 1, Integer::sum);
-    }
-    long[] counts = new long[2];
-    enumerate(size, List.of(), left, counts);
-    return counts;
-  }
-
-  private static long[] sum(long[]... all) {
-    long[] sum = new long[2];
-    for (long[] counts : all) {
-      sum[0] += counts[0];
-      sum[1] += counts[1];
-    }
-    assertThat(sum).doesNotContain(0);
-    return sum;
-  }
-
-  @Test
-  void in_every_order_only_current_grants_that_arrive_before_leader_contact_count() {
-    long[] three = ofThreeMembers();
-    long[] five = ofFiveMembers();
-    QualityFigures.of("Stale pre-vote grants")
-        .add("delivery orders, three members", three[0] + three[1])
-        .add("orders that lead to an election, three members", three[1])
-        .add("delivery orders, five members", five[0] + five[1])
-        .add("orders that lead to an election, five members", five[1])
-        .add("elections by a grant that came after the leader was heard", 0)
-        .write();
-  }
-
-  private static long[] ofThreeMembers() {
-    return sum(
-        enumerate(
-            3,
-            InFlight.GRANT_C,
-            InFlight.GRANT_C,
-            InFlight.OLD_GRANT_C,
-            InFlight.HEARTBEAT,
-            InFlight.APPEND),
-        enumerate(
-            3,
-            InFlight.GRANT_C,
-            InFlight.GRANT_C,
-            InFlight.OLD_GRANT_C,
-            InFlight.SNAPSHOT_PART,
-            InFlight.HEARTBEAT));
-  }
-
-  private static long[] ofFiveMembers() {
-    return sum(
-        enumerate(
-            5,
-            InFlight.GRANT_C,
-            InFlight.GRANT_D,
-            InFlight.GRANT_E,
-            InFlight.HEARTBEAT,
-            InFlight.APPEND),
-        enumerate(
-            5,
-            InFlight.GRANT_C,
-            InFlight.GRANT_C,
-            InFlight.GRANT_D,
-            InFlight.OLD_GRANT_D,
-            InFlight.HEARTBEAT),
-        enumerate(
-            5,
-            InFlight.GRANT_C,
-            InFlight.GRANT_C,
-            InFlight.GRANT_D,
-            InFlight.OLD_GRANT_D,
-            InFlight.APPEND),
-        enumerate(
-            5,
-            InFlight.GRANT_C,
-            InFlight.GRANT_C,
-            InFlight.GRANT_D,
-            InFlight.OLD_GRANT_D,
-            InFlight.SNAPSHOT_PART),
-        enumerate(
-            5,
-            InFlight.GRANT_C,
-            InFlight.OLD_GRANT_C,
-            InFlight.GRANT_D,
-            InFlight.OLD_GRANT_D,
-            InFlight.HEARTBEAT));
+    assertThat(cluster.term(asker)).isEqualTo(election ? term + 1 : term);
+    assertThat(cluster.sent(asker, VoteRequest.class).isEmpty()).isEqualTo(!election);
+    assertThat(cluster.member(asker).disk().hardState().equals(onDisk)).isEqualTo(!election);
+    cluster.discardHeld();
+    cluster.calm();
+    cluster.awaitLeader();
   }
 }

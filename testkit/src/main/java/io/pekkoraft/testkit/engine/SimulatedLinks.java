@@ -15,6 +15,7 @@ import io.pekkoraft.transport.RemotingCheck;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -92,6 +93,7 @@ public final class SimulatedLinks {
   private final @Nullable Envelope[] recent = new Envelope[RECENT];
   private long sent;
   private UnaryOperator<Envelope> wire = UnaryOperator.identity();
+  private Consumer<Envelope> recorder = envelope -> {};
 
   SimulatedLinks(Simulator simulation, int machines) {
     this.simulation = simulation;
@@ -142,6 +144,13 @@ public final class SimulatedLinks {
   }
 
   /**
+   * Sets the recorder, which sees each message after {@link #setWire the wire}, even a lost one.
+   */
+  public void recordWith(Consumer<Envelope> recorder) {
+    this.recorder = recorder;
+  }
+
+  /**
    * @param by the connection to use, or null for Artery
    */
   void send(SimulatedMember from, Envelope envelope, Wires.@Nullable Wire by) {
@@ -152,6 +161,7 @@ public final class SimulatedLinks {
     recent[(int) (sent++ % RECENT)] = envelope;
     Link link = links[from.index()][to.index()];
     Envelope onTheWire = wire.apply(envelope);
+    recorder.accept(onTheWire);
     boolean silent = by != null && by.isSilent();
     if (silent || !fits(onTheWire.message()) || loses(link) || rules.loses(onTheWire)) {
       if (simulation.hasListeners()) {
@@ -318,8 +328,9 @@ public final class SimulatedLinks {
     return rules;
   }
 
-  public void holdNoMore(Predicate<Envelope> filter) {
-    holds.remove(filter);
+  /** Ends one hold, and returns false if it had ended before. */
+  public boolean holdNoMore(Predicate<Envelope> filter) {
+    return holds.remove(filter);
   }
 
   /** Stops holding new messages. Messages that are already held stay held. */
@@ -366,6 +377,11 @@ public final class SimulatedLinks {
   public void cut(int one, int other) {
     cutOneWay(one, other);
     cutOneWay(other, one);
+  }
+
+  public void healOneWay(int from, int to) {
+    links[from][to].cut = false;
+    simulation.tell(SimulationListener::linksChanged);
   }
 
   public void healAll() {

@@ -10,6 +10,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ public final class Simulator {
   private final SimulatorOptions options;
   private final SimulatedOperations operations = new SimulatedOperations(this);
   private final String replay;
+  private final long seed;
+  private final Story story = new Story(this::nowNanos);
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final Configuration founding;
   private final List<SimulatedMember> nodes = new ArrayList<>();
@@ -79,6 +82,7 @@ public final class Simulator {
     this.random = new SplittableRandom(seed);
     this.options = new SimulatorOptions(settings, drift, random);
     this.replay = replay;
+    this.seed = seed;
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       String name = String.valueOf((char) ('a' + i));
@@ -102,7 +106,8 @@ public final class Simulator {
     int index = nodes.size();
     String name = String.valueOf((char) ('a' + index));
     if (index >= network.room() || network.copies().isAny()) {
-      throw new IllegalStateException("no machine is free for " + name);
+      throw new IllegalStateException(
+          "no further member can join, because the simulation has no free machine for " + name);
     }
     Member member = new Member(NodeId.of(name), 100 + index, "pekko://" + name, witness);
     SimulatedMember node = add(index, member, 0);
@@ -179,7 +184,7 @@ public final class Simulator {
   public SimulatedMember node(NodeId id) {
     SimulatedMember node = byId.get(id);
     if (node == null) {
-      throw new IllegalArgumentException("no node " + id);
+      throw new IllegalArgumentException("there is no member " + id);
     }
     return node;
   }
@@ -195,6 +200,14 @@ public final class Simulator {
     }
     throw new IllegalArgumentException(
         "there is no member " + name + ", but " + nodes.stream().map(SimulatedMember::id).toList());
+  }
+
+  public long seed() {
+    return seed;
+  }
+
+  public Story story() {
+    return story;
   }
 
   public SimulatorOptions options() {
@@ -319,10 +332,13 @@ public final class Simulator {
       dispatch(node, event);
     }
     if (events > maxEvents) {
-      throw invariants.violation("a run comes to an end", events + " events");
+      throw invariants.violation(
+          "a run comes to an end", "the run has exceeded its limit of " + maxEvents + " events");
     }
     if (queue.size() > MAX_EVENTS_WAITING) {
-      throw invariants.violation("I31 what is under way is bounded", queue.size() + " events wait");
+      throw invariants.violation(
+          "I31 what is under way is bounded",
+          queue.size() + " messages and timers are pending; look for a retry without a pause");
     }
     return true;
   }
@@ -421,8 +437,22 @@ public final class Simulator {
     return replay;
   }
 
-  /** Returns a failure report with the replay command, the members' states and the last events. */
+  /**
+   * Returns the message of a violation. It has the events unless a JUnit extension reports them.
+   */
   public String report(String invariant, String what) {
+    return story.isReportedSeparately() ? summary(invariant, what) : fullReport(invariant, what);
+  }
+
+  /** Returns a report with the replay command, the members' states and the last events. */
+  public String fullReport(String invariant, String what) {
+    StringBuilder report = new StringBuilder(summary(invariant, what));
+    report.append(story.text().indent(2)).append("  what led to it:\n");
+    trace.lines().forEach(line -> report.append("    ").append(line).append('\n'));
+    return report.toString();
+  }
+
+  private String summary(String invariant, String what) {
     StringBuilder report = new StringBuilder(4096);
     report.append(invariant).append("\n  ").append(what).append("\n  at ");
     report.append(nowNanos / 1e6).append(" ms, event ").append(events);
@@ -430,8 +460,6 @@ public final class Simulator {
     for (SimulatedMember node : nodes) {
       report.append("  ").append(node).append('\n');
     }
-    report.append("  what led to it:\n");
-    trace.lines().forEach(line -> report.append("    ").append(line).append('\n'));
     return report.toString();
   }
 }

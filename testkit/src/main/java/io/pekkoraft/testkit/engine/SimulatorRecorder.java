@@ -13,6 +13,7 @@ import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.picture.MemberRow;
+import io.pekkoraft.testkit.picture.MessageDescriptions;
 import io.pekkoraft.testkit.picture.Recorder;
 import io.pekkoraft.testkit.picture.Recording;
 import io.pekkoraft.testkit.picture.Recording.Fate;
@@ -299,7 +300,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
   public void proposed(Operation operation) {
     int lane = lane(operation.node());
     String text = "operation " + operation.id();
-    String command = simulation.workload().describe(operation.command());
+    String command = simulation.workload().describe(operation.kind(), operation.command());
     String what = command.isEmpty() ? operation.command().length + " bytes" : command;
     tell(lane, Sort.CLIENT, text + " is proposed: " + what);
     operations.put(operation, recording().asked(simulation.nowNanos(), lane, text));
@@ -318,7 +319,8 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
    */
   @Override
   public void committed(LogEntry entry) {
-    String command = simulation.workload().describe(entry.payload());
+    String command =
+        simulation.workload().describe(entry.kind(), MessageDescriptions.requestOf(entry));
     if (inEvent() && !command.isEmpty()) {
       recording().note("index " + entry.index() + " is committed: " + command);
     }

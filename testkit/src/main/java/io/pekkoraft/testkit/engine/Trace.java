@@ -1,14 +1,14 @@
 package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.testkit.picture.MessageDescriptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +21,14 @@ final class Trace {
   private record Line(long timeNanos, @Nullable SimulatedMember node, Object what) {}
 
   private final @Nullable Line[] ring;
-  private final Function<byte[], String> commands;
+  private final BiFunction<LogEntry.Kind, byte[], String> commands;
   private long count;
   private long hash;
 
   /**
    * @param commands describes the command in a payload, or returns an empty string if there is none
    */
-  Trace(int lines, Function<byte[], String> commands) {
+  Trace(int lines, BiFunction<LogEntry.Kind, byte[], String> commands) {
     ring = new Line[lines];
     this.commands = commands;
   }
@@ -78,10 +78,13 @@ final class Trace {
   private String describe(Object what) {
     if (what instanceof Envelope envelope) {
       PeerMessage message = envelope.message();
-      return "<- " + envelope.header().from() + "  " + message + inWords(payloads(message));
+      return "<- " + envelope.header().from() + "  " + message + inWords(commandsOf(message));
     }
     if (what instanceof NodeCommand.Proposals proposals && proposals.isDrawn()) {
-      return what + inWords(proposals.requests().stream().map(ClientRequest::command));
+      return what
+          + inWords(
+              proposals.requests().stream()
+                  .map(request -> commands.apply(request.kind(), request.command())));
     }
     if (what instanceof NodeCommand.Recovered recovered) {
       return "Recovered[" + recovered.log().batches().size() + " batches]";
@@ -89,20 +92,19 @@ final class Trace {
     return what.toString();
   }
 
-  private static Stream<byte[]> payloads(PeerMessage message) {
+  private Stream<String> commandsOf(PeerMessage message) {
     if (message instanceof PeerMessage.AppendEntries append) {
       return append.slice().entries().stream()
-          .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
-          .map(LogEntry::payload);
+          .map(entry -> commands.apply(entry.kind(), MessageDescriptions.requestOf(entry)));
     }
     return message instanceof PeerMessage.ForwardProposal forward
-        ? forward.requests().stream().map(request -> request.command().array())
+        ? forward.requests().stream()
+            .map(request -> commands.apply(request.kind(), request.command().array()))
         : Stream.empty();
   }
 
-  private String inWords(Stream<byte[]> payloads) {
-    String all =
-        payloads.map(commands).filter(text -> !text.isEmpty()).collect(Collectors.joining(", "));
+  private static String inWords(Stream<String> described) {
+    String all = described.filter(text -> !text.isEmpty()).collect(Collectors.joining(", "));
     return all.isEmpty() ? "" : "  commands: " + all;
   }
 }

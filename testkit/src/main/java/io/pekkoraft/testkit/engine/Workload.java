@@ -1,7 +1,10 @@
 package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.BytesText;
@@ -120,12 +123,38 @@ public final class Workload {
     words = inWords;
   }
 
-  /** Describes the command in a payload, or returns an empty string if no application runs. */
-  String describe(byte[] payload) {
-    if (!application || payload.length < Long.BYTES) {
-      return "";
+  /**
+   * Describes the command in a payload, or returns an empty string if it has none of an
+   * application.
+   */
+  String describe(LogEntry.Kind kind, byte[] payload) {
+    byte[] numbered = application ? numberedCommand(kind, payload) : new byte[0];
+    return numbered.length < Long.BYTES
+        ? ""
+        : describeCommand(Arrays.copyOfRange(numbered, Long.BYTES, numbered.length));
+  }
+
+  private static byte[] numberedCommand(LogEntry.Kind kind, byte[] payload) {
+    if (kind != LogEntry.Kind.SESSION) {
+      return kind == LogEntry.Kind.COMMAND ? payload : new byte[0];
     }
-    byte[] command = Arrays.copyOfRange(payload, Long.BYTES, payload.length);
+    SessionRequest request;
+    try {
+      request = SessionRequest.ofBytes(payload);
+    } catch (MalformedBytesException injected) {
+      return new byte[0];
+    }
+    if (request instanceof SessionRequest.Timed timed) {
+      return timed.command();
+    }
+    if (request instanceof SessionRequest.Keyed keyed) {
+      return keyed.command();
+    }
+    return request instanceof SessionRequest.Command inSession ? inSession.command() : new byte[0];
+  }
+
+  /** Describes a command as the application has written it. */
+  public String describeCommand(byte[] command) {
     try {
       return shortened(words.apply(command), command);
     } catch (RuntimeException failed) {

@@ -17,6 +17,8 @@ import java.util.SplittableRandom;
  * commands or disable a member permanently. Only the library's own random tests inject those.
  */
 public final class RandomFaults {
+  static final Set<StepKind> FORGERIES =
+      EnumSet.range(StepKind.OTHER_CLUSTER, StepKind.WRONG_VERSION);
   private static final Set<StepKind> KINDS = kinds();
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final long CLIENT_GAP_NANOS = 50_000_000;
@@ -27,11 +29,24 @@ public final class RandomFaults {
   private final SwarmWorld world;
   private final List<StepKind> drawn = new ArrayList<>();
   private final long gapNanos;
+  private final long beganNanos;
+  private final long quietNanos;
 
   public RandomFaults(Simulator simulation, SplittableRandom random) {
+    this(simulation, random, new SwarmWorld(simulation), 0);
+  }
+
+  /**
+   * @param quietNanos the time for which faults are drawn but not applied. The clients share the
+   *     random numbers, and so do the same whatever this time is
+   */
+  public RandomFaults(
+      Simulator simulation, SplittableRandom random, SwarmWorld world, long quietNanos) {
     this.simulation = simulation;
     this.random = random;
-    this.world = new SwarmWorld(simulation);
+    this.world = world;
+    this.beganNanos = simulation.nowNanos();
+    this.quietNanos = quietNanos;
     this.gapNanos = random.nextLong(50, random.nextBoolean() ? 1_000 : 6_000) * NANOS_PER_MS;
     for (StepKind kind : KINDS) {
       if (random.nextInt(3) == 0) {
@@ -45,7 +60,7 @@ public final class RandomFaults {
 
   private static Set<StepKind> kinds() {
     Set<StepKind> kinds = EnumSet.range(StepKind.WEATHER, StepKind.LATE_TIMERS);
-    kinds.addAll(EnumSet.range(StepKind.OTHER_CLUSTER, StepKind.WRONG_VERSION));
+    kinds.addAll(FORGERIES);
     kinds.remove(StepKind.REPLAYED);
     kinds.remove(StepKind.CONNECTIONS_BROKEN);
     kinds.remove(StepKind.CONNECTIONS_SILENT);
@@ -81,7 +96,8 @@ public final class RandomFaults {
   }
 
   private void strike(StepKind kind) {
-    String what = kind.strike(world, random.nextLong());
+    long seed = random.nextLong();
+    String what = simulation.nowNanos() - beganNanos < quietNanos ? null : world.strike(kind, seed);
     if (what != null) {
       simulation.counters().add(kind);
       simulation.noteWorld(kind + " " + what);

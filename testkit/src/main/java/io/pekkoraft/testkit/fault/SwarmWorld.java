@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link World} in which faults act on a simulated group. It can also end all faults. */
-public final class SwarmWorld implements World {
+public sealed class SwarmWorld implements World permits RecordedWorld {
   private static final long OPERATOR_NANOS = 700_000_000;
   private static final long SLOWEST_DISK_NANOS = 5_000_000_000L;
   private static final long SLOWEST_APPLY_NANOS = 1_000_000_000L;
@@ -48,6 +48,11 @@ public final class SwarmWorld implements World {
 
   private SimulatedMember node(int member) {
     return simulation.nodes().get(member);
+  }
+
+  /** Applies a fault to this world; see {@link StepKind#strike}. */
+  @Nullable String strike(StepKind kind, long seed) {
+    return kind.strike(this, seed);
   }
 
   public boolean isCalm() {
@@ -135,7 +140,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public void heal(int from, int to) {
-    network.link(from, to).cut = false;
+    network.healOneWay(from, to);
   }
 
   @Override

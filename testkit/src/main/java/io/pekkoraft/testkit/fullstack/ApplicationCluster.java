@@ -4,12 +4,17 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.testkit.Orders;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.search.Choices;
+import io.pekkoraft.testkit.search.OrderDelivery;
+import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +25,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The simulated processes of an application, as created by {@link ApplicationTestKit}. They are
@@ -40,6 +46,7 @@ import org.apache.pekko.actor.typed.Behavior;
 public final class ApplicationCluster implements AutoCloseable {
   private static final String SYSTEM = "application";
   private static final String DATA = "/data";
+  private static final int MOST_ORDERS = 200;
 
   private final VirtualWorld world;
   private final Config config;
@@ -57,6 +64,7 @@ public final class ApplicationCluster implements AutoCloseable {
   private final Map<String, Config> own = new HashMap<>();
 
   private final SplittableRandom random;
+  private final Choices choices;
 
   ApplicationCluster(
       VirtualWorld world,
@@ -71,6 +79,7 @@ public final class ApplicationCluster implements AutoCloseable {
     this.setup = setup;
     this.guardian = guardian;
     this.started = started;
+    this.choices = new Choices(world.story(), this::names);
     this.random = new SplittableRandom(world.seed()).split();
     for (int i = 0; i < size; i++) {
       Machine machine = world.add(String.valueOf((char) ('a' + i)), SYSTEM);
@@ -138,6 +147,16 @@ public final class ApplicationCluster implements AutoCloseable {
     return world;
   }
 
+  @InternalApi
+  public Choices choices() {
+    return choices;
+  }
+
+  /** Adds a step of the test to the failure report. */
+  private void step(String text) {
+    world.story().step(text);
+  }
+
   public List<String> names() {
     return machines.stream().map(Machine::name).toList();
   }
@@ -187,6 +206,12 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /** Starts a process from the data on its disk. Does nothing if it is already running. */
   public void start(String name) {
+    step("start " + name);
+    boot(name);
+  }
+
+  /** Like {@link #start}, for a start that is no step of the test. */
+  void boot(String name) {
     Machine machine = machine(name);
     if (!machine.isRunning()) {
       ActorSystem<?> system =
@@ -198,11 +223,13 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /** Kills a process without warning, like {@code kill -9}. */
   public void crash(String name) {
+    step("crash " + name);
     machine(name).kill();
   }
 
   /** Cuts the power of a machine. Data that was not flushed to its disk may be lost. */
   public void losePower(String name) {
+    step("cut the power of " + name);
     machine(name).losePower();
   }
 
@@ -212,46 +239,57 @@ public final class ApplicationCluster implements AutoCloseable {
    * @throws AssertionError if it does not terminate within a minute of virtual time
    */
   public void terminate(String name) {
+    step("terminate " + name);
     machine(name).terminate();
   }
 
   /** Freezes a process until {@link #resume}, like SIGSTOP. Its clock keeps running. */
   public void pause(String name) {
+    step("pause " + name);
     machine(name).pause();
   }
 
   public void resume(String name) {
+    step("resume " + name);
     machine(name).resume();
   }
 
   /** Kills all processes, like {@link #crash}. */
   @Override
   public void close() {
-    names().forEach(this::crash);
+    machines.forEach(Machine::kill);
   }
 
   // --- the network
 
   /** Drops all messages from one process to another. The opposite direction still works. */
   public void cutOneWay(String from, String to) {
+    step("cut " + from + "->" + to);
     world.network().cut(from, to);
   }
 
   /** Drops all messages between two processes, in both directions. */
   public void cut(String one, String other) {
-    cutOneWay(one, other);
-    cutOneWay(other, one);
+    step("cut between " + one + " and " + other);
+    cutLink(one, other);
+  }
+
+  private void cutLink(String one, String other) {
+    network().cut(one, other);
+    network().cut(other, one);
   }
 
   /** Drops all messages from and to a process. */
   public void isolate(String name) {
-    others(name).forEach(other -> cut(name, other));
+    step("isolate " + name);
+    others(name).forEach(other -> cutLink(name, other));
   }
 
   /** Splits the network in two: the given processes on one side, and all others on the other. */
   public void partition(String... side) {
+    step("partition " + List.of(side) + " from " + others(side));
     for (String one : side) {
-      others(side).forEach(other -> cut(one, other));
+      others(side).forEach(other -> cutLink(one, other));
     }
   }
 
@@ -260,6 +298,7 @@ public final class ApplicationCluster implements AutoCloseable {
    * released or {@link #calm} is called.
    */
   public void heal() {
+    step("heal");
     world.network().healAll();
   }
 
@@ -268,19 +307,21 @@ public final class ApplicationCluster implements AutoCloseable {
    * ends the faults of the disks, and starts or resumes all processes.
    */
   public void calm() {
+    step("end all faults");
     network().calm();
     network().holdNothing();
     network().releaseAll();
     for (Machine machine : machines) {
       machine.disk().heal();
       machine.hangNoMore();
-      resume(machine.name());
-      start(machine.name());
+      machine.resume();
+      boot(machine.name());
     }
   }
 
   /** Delays messages of this class and its subclasses by the additional time {@code more}. */
   public void delay(Class<?> kind, Duration more) {
+    step("delay " + kind.getSimpleName() + " by " + Story.seconds(more.toNanos()));
     world.network().delay(carries(kind), more);
   }
 
@@ -289,11 +330,25 @@ public final class ApplicationCluster implements AutoCloseable {
    * {@link Network#held} until they are released. The rule replaces any earlier one.
    */
   public void hold(Class<?> kind) {
-    world.network().hold(carries(kind));
+    world.network().hold(kind.getSimpleName(), carries(kind));
+  }
+
+  /**
+   * Prepares to run the test once for each order of the {@link #hold held} messages; see {@link
+   * Orders}. Only messages between processes can be held.
+   */
+  public Orders inEveryOrder() {
+    return new Orders(
+        new OrderDelivery(
+            choices,
+            network()::inOrder,
+            () -> elapse(OrderDelivery.GAP),
+            network()::holdNothing,
+            MOST_ORDERS));
   }
 
   private static Predicate<Flight> carries(Class<?> kind) {
-    return flight -> kind.isInstance(flight.message()) || kind.isInstance(flight.peerMessage());
+    return flight -> kind.isInstance(flight.message()) || kind.isInstance(flight.content());
   }
 
   public Network network() {
@@ -308,6 +363,7 @@ public final class ApplicationCluster implements AutoCloseable {
    * @throws AssertionError if an invariant is violated or another problem occurs
    */
   public void elapse(Duration duration) {
+    choices.checkTime();
     world.elapse(duration);
   }
 
@@ -335,8 +391,9 @@ public final class ApplicationCluster implements AutoCloseable {
    * @throws AssertionError if the condition is not true within {@code limit}
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
+    choices.checkTime();
     if (!world.await(condition, limit)) {
-      throw world.failure("not within " + limit + ": " + what);
+      throw world.failure(Story.waitedInVain(what, limit));
     }
   }
 
@@ -388,13 +445,24 @@ public final class ApplicationCluster implements AutoCloseable {
    * crashes, power losses, and lost and late messages. The faults follow from the seed. When the
    * method returns, all faults have ended and all processes are running.
    *
+   * <p>If the duration is at least a minute, even seeds first cut off or pause one process after
+   * the other for 15 s.
+   *
    * @return how often each kind of fault occurred
    */
   public Map<String, Integer> faults(Duration duration) {
-    ApplicationFaults faults = new ApplicationFaults(this, random.split());
-    faults.begin();
-    elapse(duration);
-    faults.end();
-    return faults.counts();
+    return new ApplicationFaults(this, random.split(), duration).run(null);
+  }
+
+  /**
+   * Like {@link #faults(Duration)}, but injects only the given faults, for a regression test.
+   *
+   * @param steps one fault on each line, as a failure report prints them, such as {@code at 4 s for
+   *     15 s: isolate leader}. The times count from this call
+   * @throws IllegalArgumentException if a step is not valid
+   */
+  public Map<String, Integer> faults(Duration duration, String steps) {
+    return new ApplicationFaults(this, random.split(), duration)
+        .run(Objects.requireNonNull(steps, "steps"));
   }
 }

@@ -1,12 +1,15 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.testkit.search.FaultPeriod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /** Injects a random sequence of faults into the processes of an application. */
 final class ApplicationFaults {
@@ -18,19 +21,31 @@ final class ApplicationFaults {
     boolean happen(String name);
   }
 
+  private static final String CRASH = "crash";
+  private static final String LOSE_POWER = "lose-power";
+  private static final String TERMINATE = "terminate";
+
   private final ApplicationCluster cluster;
+  private final Duration duration;
+  private final FaultPeriod period;
   private final SplittableRandom random;
   private final Map<String, Fault> kinds = new TreeMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Map<String, ActorSystem> terminated = new TreeMap<>();
   private boolean on;
+  private boolean atRandom;
 
-  ApplicationFaults(ApplicationCluster cluster, SplittableRandom random) {
+  ApplicationFaults(ApplicationCluster cluster, SplittableRandom random, Duration duration) {
     this.cluster = cluster;
     this.random = random;
+    this.duration = duration;
+    this.period = new FaultPeriod(cluster.choices(), duration, cluster.world()::schedule);
+    defineVerbs();
     kinds.put("cut off", this::isolate);
-    kinds.put("cut of one link", this::cut);
-    kinds.put("cut one way", this::cutOneWay);
+    if (cluster.names().size() > 1) {
+      kinds.put("cut of one link", this::cut);
+      kinds.put("cut one way", this::cutOneWay);
+    }
     kinds.put("pause", this::pause);
     kinds.put("crash", this::crash);
     kinds.put("loss of power", this::losePower);
@@ -39,27 +54,71 @@ final class ApplicationFaults {
     kinds.put("restart of all", this::restartAll);
   }
 
-  Map<String, Integer> counts() {
+  private void defineVerbs() {
+    Network network = cluster.network();
+    FaultPeriod.Effect start = (names, step) -> cluster.boot(names.get(0));
+    period.define(
+        FaultPeriod.CUT,
+        2,
+        (names, step) -> network.cut(names.get(0), names.get(1)),
+        (names, step) -> network.heal(names.get(0), names.get(1)));
+    period.define(FaultPeriod.PAUSE, 1, onMachine(Machine::pause), onMachine(Machine::resume));
+    period.define(CRASH, 1, onMachine(Machine::kill), start);
+    period.define(LOSE_POWER, 1, onMachine(Machine::losePower), start);
+    period.define(TERMINATE, 1, onMachine(this::beginTermination), start);
+    period.define(
+        "network",
+        0,
+        (names, step) -> {
+          network.delay(
+              Duration.ofNanos(step.whole("min-nanos")), Duration.ofNanos(step.whole("max-nanos")));
+          network.lose(step.fraction("lost"));
+          network.reorder(step.fraction("reordered"));
+        },
+        (names, step) -> network.resetLinks());
+  }
+
+  private FaultPeriod.Effect onMachine(Consumer<Machine> effect) {
+    return (names, step) -> effect.accept(cluster.machine(names.get(0)));
+  }
+
+  /**
+   * Injects the faults, and returns how often each kind occurred.
+   *
+   * @param steps the test's own faults, or null for random ones
+   */
+  Map<String, Integer> run(@Nullable String steps) {
+    on = true;
+    long quietNanos = period.start(steps, cluster.world().seed());
+    if (quietNanos == 0) {
+      beginRandomFaults();
+    } else if (quietNanos < duration.toNanos()) {
+      cluster.world().schedule(quietNanos, this::beginRandomFaults);
+    }
+    cluster.elapse(duration);
+    end();
+    period.played().forEach((verb, count) -> counts.merge(verb, count, Integer::sum));
     return counts;
   }
 
-  void begin() {
-    on = true;
-    Network network = cluster.network();
-    network.delay(
-        Duration.ofNanos(random.nextLong(50_000, 1_000_000)),
-        Duration.ofNanos(random.nextLong(1_000_000, 30_000_000)));
-    network.lose(random.nextBoolean() ? random.nextDouble(0.1) : 0);
-    network.reorder(random.nextBoolean() ? random.nextDouble(0.3) : 0);
+  private void beginRandomFaults() {
+    atRandom = true;
+    period.begin(
+        "network",
+        "min-nanos=" + random.nextLong(50_000, 1_000_000),
+        "max-nanos=" + random.nextLong(1_000_000, 30_000_000),
+        "lost=" + (random.nextBoolean() ? random.nextDouble(0.1) : 0),
+        "reordered=" + (random.nextBoolean() ? random.nextDouble(0.3) : 0));
     next();
   }
 
-  void end() {
+  private void end() {
+    period.finish();
     on = false;
     cluster.network().calm();
     for (String name : cluster.names()) {
-      cluster.resume(name);
-      cluster.start(name);
+      cluster.machine(name).resume();
+      cluster.boot(name);
     }
     terminated.forEach(
         (name, system) ->
@@ -121,8 +180,9 @@ final class ApplicationFaults {
 
   /** Cuts one direction of a link for a random time. */
   private void cutFor(String from, String to, long mostMillis) {
-    cluster.cutOneWay(from, to);
-    later(50, mostMillis, () -> cluster.network().heal(from, to));
+    String link = FaultPeriod.link(from, to);
+    period.begin(FaultPeriod.CUT, link);
+    later(50, mostMillis, () -> period.end(FaultPeriod.CUT, link));
   }
 
   private boolean flap(String name) {
@@ -144,8 +204,8 @@ final class ApplicationFaults {
     if (!cluster.isRunning(name) || cluster.machine(name).isPaused()) {
       return false;
     }
-    cluster.pause(name);
-    later(50, 3_000, () -> cluster.resume(name));
+    period.begin(FaultPeriod.PAUSE, name);
+    later(50, 3_000, () -> period.end(FaultPeriod.PAUSE, name));
     return true;
   }
 
@@ -153,7 +213,7 @@ final class ApplicationFaults {
     if (!cluster.isRunning(name)) {
       return false;
     }
-    cluster.crash(name);
+    period.begin(CRASH, name);
     startLater(name);
     return true;
   }
@@ -162,7 +222,7 @@ final class ApplicationFaults {
     if (!cluster.isRunning(name)) {
       return false;
     }
-    cluster.losePower(name);
+    period.begin(LOSE_POWER, name);
     startLater(name);
     return true;
   }
@@ -172,9 +232,15 @@ final class ApplicationFaults {
     if (!machine.isRunning() || machine.isPaused()) {
       return false;
     }
-    terminated.put(name, cluster.system(name).classicSystem());
-    machine.beginTermination(() -> startAfterTermination(name));
+    period.begin(TERMINATE, name);
     return true;
+  }
+
+  private void beginTermination(Machine machine) {
+    if (machine.isRunning() && !machine.isPaused()) {
+      terminated.put(machine.name(), machine.system().classicSystem());
+      machine.beginTermination(() -> startAfterTermination(machine.name()));
+    }
   }
 
   /** Restarts all processes at about the same time, either gracefully or by crashing them. */
@@ -195,14 +261,22 @@ final class ApplicationFaults {
    * is still shutting down.
    */
   private void startAfterTermination(String name) {
-    if (on) {
+    if (!on) {
+      cluster.world().schedule(0, () -> cluster.boot(name));
+    } else if (atRandom) {
       startLater(name);
-    } else {
-      cluster.world().schedule(0, () -> cluster.start(name));
     }
   }
 
   private void startLater(String name) {
-    later(10, 3_000, () -> cluster.start(name));
+    later(
+        10,
+        3_000,
+        () -> {
+          if (!cluster.isRunning(name)) {
+            List.of(CRASH, LOSE_POWER, TERMINATE).forEach(verb -> period.ended(verb, name));
+            cluster.boot(name);
+          }
+        });
   }
 }

@@ -190,7 +190,7 @@ public final class ApplicationTestKit {
     ApplicationCluster cluster =
         new ApplicationCluster(world, size, drift, config, all, guardian, started);
     configs.forEach(cluster::configure);
-    cluster.names().forEach(cluster::start);
+    cluster.names().forEach(cluster::boot);
     return cluster;
   }
 }

@@ -6,6 +6,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.Parcel;
+import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,19 @@ public final class Flight {
   /** Returns a duplicate that travels independently. */
   Flight copy() {
     return new Flight(number, from, to, message, parcel, wire);
+  }
+
+  /** Returns the message without the wrapper of a Raft member or of an actor selection. */
+  Object content() {
+    if (message instanceof Envelope envelope) {
+      return envelope.message();
+    }
+    return message instanceof ActorSelectionMessage selection ? selection.msg() : message;
+  }
+
+  /** Returns the class and the link, as in {@code Heartbeat a->b}. */
+  String name() {
+    return content().getClass().getSimpleName() + " " + from.name() + "->" + to.name();
   }
 
   Parcel parcel() {

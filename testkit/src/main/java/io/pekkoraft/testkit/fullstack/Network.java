@@ -7,6 +7,7 @@ import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.Parcel;
 import io.pekkoraft.testkit.fullstack.process.VirtualTime;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
+import io.pekkoraft.testkit.search.OrderDelivery;
 import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -153,12 +154,17 @@ public final class Network {
 
   /** Restores the default behaviour. Held messages stay held. */
   void calm() {
+    resetLinks();
+    healAll();
+  }
+
+  /** Restores the default delay, and ends random losses, duplicates and reordering. */
+  void resetLinks() {
     lose(0);
     duplicate(0);
     reorder(0);
     leastNanos = LEAST_NANOS;
     mostNanos = MOST_NANOS;
-    healAll();
   }
 
   /**
@@ -166,6 +172,11 @@ public final class Network {
    * one.
    */
   public void hold(Predicate<Flight> which) {
+    hold("the selected messages", which);
+  }
+
+  void hold(String description, Predicate<Flight> which) {
+    world.story().step("hold " + description);
     holding = which;
   }
 
@@ -184,7 +195,51 @@ public final class Network {
     if (!held.remove(flight)) {
       throw new IllegalArgumentException("not held: " + flight);
     }
+    step("release", flight);
     fly(flight, false);
+  }
+
+  /** Returns the held messages for an order, in which they arrive at once, even across a cut. */
+  List<OrderDelivery.Message> inOrder() {
+    return held.stream()
+        .map(
+            flight ->
+                new OrderDelivery.Message(
+                    flight,
+                    flight.name(),
+                    () -> deliverHeld(flight),
+                    () -> deliverCopy(flight.copy()),
+                    () -> drop(flight)))
+        .toList();
+  }
+
+  private void deliverHeld(Flight flight) {
+    step("release", flight);
+    held.remove(flight);
+    world.listener().underWay(flight);
+    time.after(0, () -> arrive(flight));
+  }
+
+  private void deliverCopy(Flight copy) {
+    step("deliver a copy of", copy);
+    world.listener().doubled(copy);
+    time.after(0, () -> arrive(copy));
+  }
+
+  private void drop(Flight flight) {
+    step("lose", flight);
+    held.remove(flight);
+    world.listener().lost(flight);
+  }
+
+  private void step(String verb, Flight flight) {
+    world
+        .story()
+        .step(
+            verb
+                + " "
+                + flight.name()
+                + (flight.peerMessage() == null ? ": " + flight.content() : ""));
   }
 
   /** Sends all held messages, in their original order. */
@@ -195,8 +250,7 @@ public final class Network {
 
   /** Drops all held messages. */
   public void dropHeld() {
-    held.forEach(world.listener()::lost);
-    held.clear();
+    held().forEach(this::drop);
   }
 
   /** Registers a listener that sees every message when it is sent, before any fault affects it. */

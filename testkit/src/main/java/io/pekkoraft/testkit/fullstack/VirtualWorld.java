@@ -12,6 +12,7 @@ import io.pekkoraft.testkit.fullstack.recording.WorldListener;
 import io.pekkoraft.testkit.fullstack.recording.WorldRecorder;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog;
+import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ public final class VirtualWorld {
   private final VirtualConfigurations configurations = new VirtualConfigurations();
   private final ClassLoader classLoader = WithoutManifests.ofThread();
   private final WorldTrace trace = new WorldTrace();
+  private final Story story = new Story(this::nowNanos);
   private final List<Runnable> checks = new ArrayList<>();
   private final List<AssertionError> problems = new ArrayList<>();
   private WorldListener listener = WorldListener.NONE;
@@ -100,6 +102,11 @@ public final class VirtualWorld {
   @InternalApi
   public WorldTrace trace() {
     return trace;
+  }
+
+  @InternalApi
+  public Story story() {
+    return story;
   }
 
   private boolean isWrong() {
@@ -223,6 +230,7 @@ public final class VirtualWorld {
   /** Adds a line to the trace and to its hash. */
   public void note(String who, String what) {
     trace(who, what);
+    story.event(who + ": " + what);
     listener.noted(who, what);
   }
 
@@ -312,7 +320,7 @@ public final class VirtualWorld {
   /** Records a violation, and returns it for the caller to throw. */
   InvariantViolation violated(String invariant, String what) {
     listener.violated(invariant, what);
-    return new InvariantViolation(invariant, report(invariant + ": " + what));
+    return new InvariantViolation(invariant, message(invariant + ": " + what));
   }
 
   /**
@@ -335,16 +343,23 @@ public final class VirtualWorld {
 
   AssertionError failure(String what) {
     listener.violated("what must not happen", what);
-    return new AssertionError(report(what));
+    return new AssertionError(message(what));
+  }
+
+  /** Returns the message of a failure. It has the events unless a JUnit extension reports them. */
+  private String message(String what) {
+    return story.isReportedSeparately() ? summary(what) : report(what);
+  }
+
+  private String summary(String what) {
+    return what + "\nat " + time.nowNanos() / 1e6 + " ms; " + replay;
   }
 
   String report(String what) {
-    return what
-        + "\nat "
-        + time.nowNanos() / 1e6
-        + " ms; "
-        + replay
+    return summary(what)
         + "\nwhat led to it:\n"
-        + String.join("\n", trace.lines());
+        + String.join("\n", trace.lines())
+        + "\n"
+        + story.text();
   }
 }

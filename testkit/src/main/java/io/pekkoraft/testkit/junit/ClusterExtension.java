@@ -1,7 +1,5 @@
 package io.pekkoraft.testkit.junit;
 
-import io.pekkoraft.testkit.Picture;
-import io.pekkoraft.testkit.Pictures;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -117,8 +115,8 @@ class ClusterExtension
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return store(context)
-        .getOrComputeIfAbsent(context.getUniqueId(), id -> start(context), Run.class)
-        .started()
+        .getOrComputeIfAbsent(
+            context.getUniqueId(), id -> new SeedSearch(this, context), SeedSearch.class)
         .cluster();
   }
 
@@ -126,65 +124,41 @@ class ClusterExtension
     return context.getStore(Namespace.create(ClusterExtension.class, kind.cluster()));
   }
 
-  private Run start(ExtensionContext context) {
+  SeededKit kit(Object testInstance) {
     if (kit == null) {
       throw new IllegalStateException("this extension has no kit to start a cluster with");
     }
-    SeededKit seeded = kit.apply(context.getRequiredTestInstance());
-    FailureReport report = new FailureReport(seeded.seed(), context);
-    Pictures.beginScenario();
-    @Nullable Picture picture;
-    SeededKit.Started started;
-    try {
-      started = seeded.start(report.replay());
-    } finally {
-      picture = Pictures.endScenario();
-    }
-    return new Run(started, picture, report);
+    return kit.apply(testInstance);
   }
 
-  /** The run of one test. */
-  private record Run(SeededKit.Started started, @Nullable Picture picture, FailureReport report) {
-
-    void failed(Throwable failure) {
-      report.tell(started.report(), picture, failure);
-    }
-  }
-
-  private @Nullable Run run(ExtensionContext context) {
-    return serves(context) ? store(context).get(context.getUniqueId(), Run.class) : null;
+  private @Nullable SeedSearch search(ExtensionContext context) {
+    return serves(context) ? store(context).get(context.getUniqueId(), SeedSearch.class) : null;
   }
 
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    Run run = run(context);
-    if (run != null) {
-      run.failed(failure);
+    SeedSearch search = search(context);
+    if (search != null) {
+      search.failed(failure);
     }
     throw failure;
   }
 
-  /** Checks the invariants once more, because the test's last action may have violated one. */
   @Override
   public void afterTestExecution(ExtensionContext context) {
-    Run run = run(context);
-    if (run != null && context.getExecutionException().isEmpty()) {
-      try {
-        run.started().check().run();
-      } catch (AssertionError wrong) {
-        run.failed(wrong);
-        throw wrong;
-      }
-      run.report().passed(run.picture());
+    SeedSearch search = search(context);
+    if (search != null && context.getExecutionException().isEmpty()) {
+      search.passed();
     }
   }
 
+  /** Further runs begin only here, when the test's own methods have cleaned up after the first. */
   @Override
   public void afterEach(ExtensionContext context) {
-    Run run = run(context);
-    if (run != null) {
-      run.started().close().run();
+    SeedSearch search = search(context);
+    if (search != null) {
+      search.finish();
     }
   }
 }

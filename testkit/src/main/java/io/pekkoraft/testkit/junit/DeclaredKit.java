@@ -90,7 +90,7 @@ final class DeclaredKit {
     return instance -> kit.apply(type.cast(value(field, instance)));
   }
 
-  private static Object value(Field field, Object instance) {
+  static Object value(Field field, Object instance) {
     try {
       return field.get(instance);
     } catch (IllegalAccessException e) {

@@ -1,49 +1,115 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.search.RunResult;
 import java.nio.file.Path;
-import java.util.function.UnaryOperator;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Reports a failed test with its seed, its replay command, its picture and its last events. */
-record FailureReport(long seed, ExtensionContext context) {
+/** Reports a failed test on one screen: the expectation, the story, and how to repeat the run. */
+final class FailureReport {
+  private static final int MESSAGE_LINES = 8;
+  private static final int WIDTH = 200;
 
-  /** A suppressed exception that adds the replay command to a failure's stack trace. */
+  /** A suppressed exception that adds the report to a failure's stack trace. */
   private static final class HowToSeeItAgain extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private String text = "";
 
-    HowToSeeItAgain(String replay) {
-      super(replay, null, false, false);
+    HowToSeeItAgain() {
+      super(null, null, false, false);
     }
+
+    @Override
+    public String getMessage() {
+      return text;
+    }
+  }
+
+  private final long seed;
+  private final ExtensionContext context;
+  private final HowToSeeItAgain note = new HowToSeeItAgain();
+
+  FailureReport(long seed, ExtensionContext context) {
+    this.seed = seed;
+    this.context = context;
+  }
+
+  String name() {
+    return context.getRequiredTestClass().getSimpleName()
+        + "#"
+        + context.getRequiredTestMethod().getName();
   }
 
   /** Returns the command that repeats this test with this seed. */
   String replay() {
-    return "mvn test -Dtest='"
-        + context.getRequiredTestClass().getSimpleName()
-        + "#"
-        + context.getRequiredTestMethod().getName()
-        + "' -Draft.seed="
-        + seed;
+    return "mvn test -Dtest='" + name() + "' -Draft.seed=" + seed;
+  }
+
+  /** Sets the text of the report, even if it is already attached, and writes the picture. */
+  void describe(RunResult run, String order, String advice, @Nullable Picture picture) {
+    Throwable failure = Objects.requireNonNull(run.failure());
+    StringBuilder text = new StringBuilder(name() + " failed with seed " + seed + order);
+    linesOfTest(failure).stream().findFirst().ifPresent(line -> text.append(", at ").append(line));
+    text.append(":\n");
+    for (String line : expectation(failure)) {
+      text.append("  ")
+          .append(line.length() > WIDTH ? line.substring(0, WIDTH) + "..." : line)
+          .append('\n');
+    }
+    text.append(run.story()).append(advice).append("replay: ").append(replay());
+    if (picture != null) {
+      text.append("\npicture: ").append(write(picture));
+    }
+    note.text = text.toString();
+  }
+
+  /** Shortens a long message in the middle, because assertions end with their verdict. */
+  private List<String> expectation(Throwable failure) {
+    String message = failure instanceof AssertionError ? failure.getMessage() : null;
+    List<String> lines =
+        new ArrayList<>(Objects.requireNonNullElse(message, failure.toString()).lines().toList());
+    lines.removeIf(line -> line.isBlank() || line.contains(replay()));
+    if (lines.size() > MESSAGE_LINES) {
+      lines.subList(MESSAGE_LINES / 2, lines.size() - MESSAGE_LINES / 2).clear();
+      lines.add(MESSAGE_LINES / 2, "...");
+    }
+    return lines;
   }
 
   /**
-   * @param report returns the run's last events under a given headline
+   * Returns a text that is equal for two failures of the same invariant, or of the same line of the
+   * test. The values in their messages may differ.
    */
-  void tell(UnaryOperator<String> report, @Nullable Picture picture, Throwable failure) {
-    StringBuilder how = new StringBuilder("seed " + seed);
-    how.append(", replay: ").append(replay());
-    if (picture != null) {
-      picture.failed(failure.toString());
-      how.append("\n  picture: ").append(write(picture));
+  String kindOf(Throwable failure) {
+    if (failure instanceof InvariantViolation violation) {
+      return violation.invariant().replaceAll("\\b(\\d+|[a-z])\\b", "");
     }
-    failure.addSuppressed(new HowToSeeItAgain(how.toString()));
-    boolean hasToldAllOfIt = String.valueOf(failure.getMessage()).contains(replay());
-    if (!hasToldAllOfIt) {
-      System.err.println(report.apply(context.getDisplayName() + ": " + failure));
-    }
+    return failure.getClass().getName()
+        + Arrays.stream(failure.getStackTrace()).findFirst()
+        + linesOfTest(failure);
+  }
+
+  private List<String> linesOfTest(Throwable failure) {
+    String test = context.getRequiredTestMethod().getDeclaringClass().getName();
+    return Arrays.stream(failure.getStackTrace())
+        .filter(frame -> frame.getClassName().equals(test))
+        .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+        .toList();
+  }
+
+  void attachTo(Throwable failure) {
+    failure.addSuppressed(note);
+  }
+
+  void print() {
+    System.err.println(note.text);
   }
 
   /** Writes the picture of a passed run, if pictures of all runs are enabled. */
@@ -54,12 +120,7 @@ record FailureReport(long seed, ExtensionContext context) {
   }
 
   private Path write(Picture picture) {
-    String name =
-        context.getRequiredTestClass().getSimpleName()
-            + "-"
-            + context.getRequiredTestMethod().getName()
-            + "-"
-            + seed;
+    String name = name().replace('#', '-') + "-" + seed;
     Path file = Pictures.file(name).toAbsolutePath();
     picture.titled(name).writeTo(file);
     return file;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each test gets its own cluster, which starts when the test first needs it. If the test fails,
- * the last events and the way to repeat the run are printed to standard error and attached to the
+ * its steps and the way to repeat the run are printed to standard error and attached to the
  * failure.
  */
 @StableApi

@@ -4,7 +4,7 @@ import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
-import java.util.function.UnaryOperator;
+import io.pekkoraft.testkit.search.Choices;
 
 /** The common interface of both test kits, for the JUnit extensions. */
 interface SeededKit {
@@ -24,9 +24,8 @@ interface SeededKit {
    * A started cluster.
    *
    * @param check checks the invariants at the end of the test
-   * @param report returns the run's last events under a given headline
    */
-  record Started(Object cluster, Runnable check, UnaryOperator<String> report, Runnable close) {}
+  record Started(Object cluster, Runnable check, Choices choices, Runnable close) {}
 
   /** Adapts a {@link RaftTestKit}, whose clusters need no closing. */
   record OfRaft(RaftTestKit kit) implements SeededKit {
@@ -44,7 +43,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       Cluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, () -> {}, cluster::report, () -> {});
+      return new Started(cluster, () -> {}, cluster.choices(), () -> {});
     }
   }
 
@@ -64,7 +63,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       ApplicationCluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, cluster::check, cluster::report, cluster::close);
+      return new Started(cluster, cluster::check, cluster.choices(), cluster::close);
     }
   }
 }

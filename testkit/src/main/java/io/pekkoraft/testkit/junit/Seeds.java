@@ -28,7 +28,7 @@ final class Seeds {
     return LongStream.range(from, from + count);
   }
 
-  private static @Nullable Long property(String name) {
+  static @Nullable Long property(String name) {
     String value = System.getProperty(name);
     try {
       return value == null ? null : Long.valueOf(value.strip());

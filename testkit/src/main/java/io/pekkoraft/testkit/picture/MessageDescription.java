@@ -1,11 +1,12 @@
 package io.pekkoraft.testkit.picture;
 
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.observe.FlightRecord;
 import io.pekkoraft.testkit.picture.Recording.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ final class MessageDescription<M extends PeerMessage> {
   /** Reads a field that shows commands, using the given function to describe them. */
   @FunctionalInterface
   interface FromCommands<M> {
-    @Nullable Object read(M message, Function<byte[], String> commands);
+    @Nullable Object read(M message, BiFunction<LogEntry.Kind, byte[], String> commands);
   }
 
   /** Reads a field from a recorded header; null if the header does not have it. */
@@ -85,7 +86,8 @@ final class MessageDescription<M extends PeerMessage> {
     return new Kind(type.getSimpleName(), label, family, answer, names);
   }
 
-  @Nullable Object[] values(PeerMessage message, Function<byte[], String> commands) {
+  @Nullable Object[] values(
+      PeerMessage message, BiFunction<LogEntry.Kind, byte[], String> commands) {
     M typed = type.cast(message);
     return fields.stream().map(field -> field.fromMessage().read(typed, commands)).toArray();
   }

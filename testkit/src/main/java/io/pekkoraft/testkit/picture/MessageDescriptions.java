@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.picture;
 import static io.pekkoraft.testkit.picture.MessageDescription.reply;
 import static io.pekkoraft.testkit.picture.MessageDescription.request;
 
+import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -39,7 +40,7 @@ import io.pekkoraft.observe.FlightRecord;
 import io.pekkoraft.testkit.picture.MessageDescription.FromHeader;
 import io.pekkoraft.testkit.picture.Recording.Kind;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
@@ -94,7 +95,11 @@ public final class MessageDescriptions {
               .field("commit", AppendEntries::commitIndex)
               .field(SENT, AppendEntries::sentNanos, NUMBER)
               .field("transfer", m -> transfer(m.transferId()))
-              .commands((m, commands) -> inWords(commandsOf(m.slice()), commands))
+              .commands(
+                  (m, commands) ->
+                      inWords(
+                          m.slice().entries().stream()
+                              .map(one -> commands.apply(one.kind(), requestOf(one)))))
               .field("the receiver's requests", MessageDescriptions::placed),
           reply(AppendReply.class, "{success} {index}", "append")
               .field(REQUEST_SENT, AppendReply::sentNanos, NUMBER)
@@ -126,7 +131,9 @@ public final class MessageDescriptions {
                   m -> m.requests().stream().mapToLong(one -> one.command().length()).sum())
               .commands(
                   (m, commands) ->
-                      inWords(m.requests().stream().map(one -> one.command().array()), commands)),
+                      inWords(
+                          m.requests().stream()
+                              .map(one -> commands.apply(one.kind(), one.command().array())))),
           reply(ForwardReply.class, "{outcome}", "forward")
               .field(
                   "request",
@@ -189,7 +196,7 @@ public final class MessageDescriptions {
   /**
    * @param commands describes the command in a payload, or returns an empty string if there is none
    */
-  public static Words of(PeerMessage message, Function<byte[], String> commands) {
+  public static Words of(PeerMessage message, BiFunction<LogEntry.Kind, byte[], String> commands) {
     int kind = kindNamed(message.getClass().getSimpleName());
     return new Words(kind, DESCRIPTIONS.get(kind).values(message, commands));
   }
@@ -213,15 +220,15 @@ public final class MessageDescriptions {
     throw new IllegalArgumentException("no message is called " + name);
   }
 
-  private static Stream<byte[]> commandsOf(EntrySlice slice) {
-    return slice.entries().stream()
-        .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
-        .map(LogEntry::payload);
+  /** Returns an entry's payload as it was proposed, without the time that the leader has added. */
+  public static byte[] requestOf(LogEntry entry) {
+    return entry.kind() == LogEntry.Kind.SESSION
+        ? SessionEntry.requestOf(entry.payload())
+        : entry.payload();
   }
 
-  private static @Nullable String inWords(
-      Stream<byte[]> payloads, Function<byte[], String> commands) {
-    return firstFew(payloads.map(commands).filter(text -> !text.isEmpty()));
+  private static @Nullable String inWords(Stream<String> commands) {
+    return firstFew(commands.filter(text -> !text.isEmpty()));
   }
 
   private static String indexes(long last, int count) {

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.picture;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
@@ -14,7 +15,7 @@ import io.pekkoraft.testkit.picture.Recording.Sort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +140,7 @@ public abstract class RunRecorder implements Recorder {
    * @param commands describes a command, or returns an empty string if it cannot
    */
   protected final Message sent(
-      int from, int to, PeerMessage message, Function<byte[], String> commands) {
+      int from, int to, PeerMessage message, BiFunction<LogEntry.Kind, byte[], String> commands) {
     MessageDescriptions.Words words = MessageDescriptions.of(message, commands);
     return recording.sent(nowNanos(), words.kind(), from, to, words.values());
   }

@@ -48,7 +48,7 @@ public final class StageMessages {
   }
 
   private Envelope onTheWire(Envelope envelope) {
-    return cluster.leaves(liars.contains(envelope.header().from()) ? lie(envelope) : envelope);
+    return liars.contains(envelope.header().from()) ? lie(envelope) : envelope;
   }
 
   private static Envelope lie(Envelope envelope) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +52,8 @@ public final class OtherProcess {
             "-Duser.country=TR",
             "-Duser.timezone=Pacific/Chatham",
             "-Dfile.encoding=ISO-8859-1",
+            "-Dstdout.encoding=ISO-8859-1",
+            "-Dstderr.encoding=ISO-8859-1",
             "-Xshare:auto",
             "-cp",
             System.getProperty("java.class.path"),
@@ -75,7 +78,8 @@ public final class OtherProcess {
       process.destroyForcibly();
     }
     if (process.exitValue() != 0) {
-      throw new IllegalStateException("the other process failed:\n" + Files.readString(log));
+      throw new IllegalStateException(
+          "the other process failed:\n" + Files.readString(log, StandardCharsets.ISO_8859_1));
     }
   }
 

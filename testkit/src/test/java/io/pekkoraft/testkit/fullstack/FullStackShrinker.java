@@ -1,8 +1,8 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.search.DeltaDebugging;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -73,17 +73,14 @@ final class FullStackShrinker {
     }
   }
 
-  /** Tries to remove kinds of faults in blocks, halving the block size in each round. */
   private void fewerFaults() {
-    for (int size = (best.plan().faults().size() + 1) / 2; size > 0; size /= 2) {
-      List<FullStackFault> kinds = best.plan().faults().stream().sorted().toList();
-      for (int from = 0; from < kinds.size(); from += size) {
-        Set<FullStackFault> fewer = EnumSet.noneOf(FullStackFault.class);
-        fewer.addAll(best.plan().faults());
-        fewer.removeAll(kinds.subList(from, Math.min(from + size, kinds.size())));
-        accept(best.plan().with(fewer));
-      }
-    }
+    DeltaDebugging.removeBlocks(
+        () -> best.plan().faults().stream().sorted().toList(),
+        kinds -> {
+          Set<FullStackFault> fewer = EnumSet.noneOf(FullStackFault.class);
+          fewer.addAll(kinds);
+          return accept(best.plan().with(fewer));
+        });
   }
 
   private boolean accept(FullStackPlan plan) {

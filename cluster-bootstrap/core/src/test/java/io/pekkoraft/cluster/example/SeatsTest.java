@@ -8,16 +8,13 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.example.Seats.Book;
 import io.pekkoraft.cluster.example.Seats.State;
 import io.pekkoraft.cluster.example.Seats.Taken;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.testkit.Cluster;
-import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.junit.RaftTest;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The tests of a replicated state that docs/testkit.md shows. */
 class SeatsTest {
@@ -59,31 +56,21 @@ class SeatsTest {
     assertThat(cluster.await(linearizable)).isEqualTo(2);
   }
 
-  // docs: begin faults
-  static final RaftTestKit KIT = RaftTestKit.replicating(new Seats()).members(5).drift(0.05);
+  // docs: begin orders
+  @RaftTest(replicated = Seats.class)
+  void two_guests_get_different_seats_in_every_order(Cluster cluster) {
+    String leader = cluster.awaitLeader();
+    List<String> followers = cluster.others(leader);
+    cluster.awaitConverged();
+    cluster.hold(ForwardProposal.class); // requests on their way from a follower to the leader
+    var ann = cluster.ref(followers.get(0), new Seats()).ask(new Book("ann"));
+    var bob = cluster.ref(followers.get(1), new Seats()).ask(new Book("bob"));
 
-  @RaftTest(seeds = 3)
-  void no_confirmed_booking_is_lost_and_none_is_doubled(Cluster cluster) {
-    ReplicatedRef<State> seats = cluster.ref("a", new Seats());
-    AtomicInteger guests = new AtomicInteger();
-    Map<String, Integer> confirmed = new HashMap<>();
-    cluster.every(
-        Duration.ofMillis(500),
-        () -> {
-          if (guests.get() < 50) {
-            String guest = "guest " + guests.incrementAndGet();
-            seats.ask(new Book(guest)).thenAccept(seat -> confirmed.put(guest, seat));
-          }
-        });
+    cluster.inEveryOrder().with("crash the leader", () -> cluster.crash(leader)).run();
 
-    cluster.faults(Duration.ofSeconds(20));
-    cluster.elapse(Duration.ofSeconds(20)); // all 50 requests end
-    cluster.checkRecovery();
-
-    List<String> seated = cluster.await(seats.state()).guests();
-    assertThat(seated).doesNotHaveDuplicates();
-    assertThat(confirmed).isNotEmpty();
-    confirmed.forEach((guest, seat) -> assertThat(seated.get(seat - 1)).isEqualTo(guest));
+    assertThat(List.of(cluster.await(ann), cluster.await(bob))).containsExactlyInAnyOrder(1, 2);
   }
+
   // docs: end
+
 }

@@ -132,7 +132,8 @@ public final class MachineBoot {
    */
   public void takeTime(long virtualNanos) {
     time.takeTime(virtualNanos);
-    while (paused && !over) {
+    // Nothing resumes the process once a failure has stopped the event loop.
+    while (paused && !over && !time.isStopped()) {
       time.takeTime(LOOK_AGAIN_NANOS);
     }
     if (over) {

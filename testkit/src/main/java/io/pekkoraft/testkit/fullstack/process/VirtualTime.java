@@ -76,6 +76,10 @@ public final class VirtualTime {
     stopped = somethingIsWrong;
   }
 
+  boolean isStopped() {
+    return stopped.getAsBoolean();
+  }
+
   public long nowNanos() {
     return nowNanos;
   }

@@ -104,6 +104,7 @@ public final class ObservedMember implements NodeObserver {
 
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
+    boot.machine().world().story().roleChanged(boot.machine().name(), group, from, to, term);
     currentObserver().roleChanged(from, to, term, reason);
   }
 

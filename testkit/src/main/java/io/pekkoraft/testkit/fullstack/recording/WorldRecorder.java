@@ -151,7 +151,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
     if (peer == null) {
       return recording().sent(nowNanos(), kind(flight.message()), from, to, NO_VALUES);
     }
-    return sent(from, to, peer, command -> "");
+    return sent(from, to, peer, (kind, payload) -> "");
   }
 
   /**

@@ -1,0 +1,88 @@
+package io.pekkoraft.testkit;
+
+import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.testkit.search.OrderDelivery;
+import java.util.List;
+import java.util.Objects;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Runs a test once for each order in which its held messages can arrive. Get it from {@code
+ * inEveryOrder} of a cluster, choose the options, and call {@link #run()}.
+ *
+ * <pre>{@code
+ * cluster.inEveryOrder(grants, heartbeats).orLost().with("crash", () -> cluster.crash("a")).run();
+ * }</pre>
+ *
+ * <p>Each order is a new run of the whole test, with a new cluster, a new instance of the test
+ * class, and its {@code @BeforeEach} and {@code @AfterEach} methods. So the test must get its
+ * cluster from JUnit, and must do the same in each run.
+ *
+ * <p>Before the first step and after each delivery or action, 10 ms of virtual time pass. Messages
+ * that are held meanwhile, such as replies, join the order.
+ */
+@StableApi
+public final class Orders {
+  private final OrderDelivery delivery;
+
+  @InternalApi
+  public Orders(OrderDelivery delivery) {
+    this.delivery = delivery;
+  }
+
+  /** Adds the orders in which any of the messages are lost. */
+  public Orders orLost() {
+    delivery.allowLoss();
+    return this;
+  }
+
+  /** Adds the orders in which any of the messages arrive twice. */
+  public Orders orDoubled() {
+    delivery.allowCopies();
+    return this;
+  }
+
+  /**
+   * Adds an action that runs once in each order, at any place among the messages.
+   *
+   * @param name identifies the action in the steps, and must differ from the other names
+   */
+  public Orders with(String name, Runnable action) {
+    delivery.add(name, action);
+    return this;
+  }
+
+  /**
+   * Limits the number of orders for each seed. If there are more, the kit runs a random sample and
+   * says so. The default is 10,000 for a group, and 200 for the processes of an application.
+   */
+  public Orders atMost(int orders) {
+    delivery.limit(orders);
+    return this;
+  }
+
+  /**
+   * Takes the steps of this run's order, and ends the holds.
+   *
+   * @return the steps, such as {@code deliver Heartbeat a->b}, {@code lose Heartbeat a->b #2} for
+   *     the second such message, {@code copy Heartbeat a->c} for the first of two arrivals, and
+   *     {@code run crash} for an action
+   * @throws AssertionError if no message is held, or if the test does not repeat itself
+   */
+  public List<String> run() {
+    return delivery.run(null);
+  }
+
+  /**
+   * Takes one given order, for a regression test. After the given steps, the other messages arrive
+   * in the order of sending, and the other actions run.
+   *
+   * @param steps one step on each line, as a failure report prints them. If a step's message is not
+   *     held, one that differs only in its receiver or its sender takes its place
+   * @return all steps, as for {@link #run()}
+   * @throws IllegalArgumentException if a step is not possible
+   */
+  public List<String> run(String steps) {
+    return delivery.run(Objects.requireNonNull(steps, "steps"));
+  }
+}

@@ -1,0 +1,13 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.testkit.search.Story;
+
+/** Adds the members' changes of role to the story of a test. */
+public record StoryListener(Story story) implements SimulationListener {
+  @Override
+  public void roleChanged(
+      SimulatedMember node, RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
+    story.roleChanged(node.id().value(), "", from, to, term);
+  }
+}

@@ -1,0 +1,134 @@
+package io.pekkoraft.testkit.search;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The faults and orders that the kit chooses in one run of a test. They are recorded as steps. A
+ * later run can be given some of those steps, and then takes them in place of its own choices.
+ */
+public final class Choices {
+  /**
+   * The instructions for one run.
+   *
+   * @param orders the orders that earlier runs have taken
+   * @param steps the steps to take, or null to choose them
+   * @param outOfTime returns true when the run should be abandoned
+   */
+  public record Plan(
+      long seed, OrderTree orders, @Nullable List<Choice> steps, BooleanSupplier outOfTime) {
+    public static Plan first(long seed) {
+      return new Plan(seed, new OrderTree(seed), null, () -> false);
+    }
+  }
+
+  /**
+   * A call in which the test leaves a choice to the kit.
+   *
+   * @param code the Java code of the call that takes given steps, up to that argument
+   */
+  private record Call(String code, Supplier<List<Choice>> taken) {}
+
+  private final Story story;
+  private final Supplier<List<String>> members;
+  private final List<Call> calls = new ArrayList<>();
+  private final List<Choice> alternatives = new ArrayList<>();
+  private @Nullable Plan plan;
+  private boolean ordersPending;
+
+  public Choices(Story story, Supplier<List<String>> members) {
+    this.story = story;
+    this.members = members;
+  }
+
+  /** Makes this run part of a search. */
+  public void follow(Plan instructions) {
+    plan = instructions;
+    story.reportSeparately();
+  }
+
+  public Story story() {
+    return story;
+  }
+
+  List<String> members() {
+    return members.get();
+  }
+
+  /** Returns the members, with the winner of the latest election first. */
+  List<String> ranking() {
+    return members().stream()
+        .sorted(Comparator.comparing(name -> !name.equals(story.leader())))
+        .toList();
+  }
+
+  /** Replaces the roles in a step by the members that have them now. */
+  ScriptStep byName(ScriptStep step) {
+    return step.renamed(Choice.roles(members().size()), ranking());
+  }
+
+  /** Registers a call, and returns its number. */
+  int call(String code, Supplier<List<Choice>> taken) {
+    calls.add(new Call(code, taken));
+    return calls.size() - 1;
+  }
+
+  /** Offers the shrinker a simple step that another seed could have chosen. */
+  void offer(int call, ScriptStep step) {
+    alternatives.add(new Choice(call, step, ranking()));
+  }
+
+  /** Returns the steps that a call has to take, or null if it is free to choose. */
+  @Nullable List<ScriptStep> given(int call) {
+    List<Choice> steps = plan == null ? null : plan.steps();
+    return steps == null ? null : stepsOf(call, steps);
+  }
+
+  static List<ScriptStep> stepsOf(int call, List<Choice> steps) {
+    return steps.stream().filter(choice -> choice.call() == call).map(Choice::step).toList();
+  }
+
+  OrderTree orders() {
+    if (plan == null) {
+      throw new IllegalStateException(
+          "inEveryOrder has to run the test many times, so the cluster must be a parameter of the"
+              + " test method; annotate the method with @RaftTest or @ApplicationTest");
+    }
+    return plan.orders();
+  }
+
+  void setOrdersPending(boolean pending) {
+    ordersPending = pending;
+  }
+
+  /** Ends a run of the shrinker whose time is up. Without some steps, a test may wait for ever. */
+  public void checkTime() {
+    if (plan != null && plan.outOfTime().getAsBoolean()) {
+      throw new CancellationException("the time for shrinking is up");
+    }
+  }
+
+  /** Fails a test that has passed without doing all that it had begun. */
+  public void checkComplete() {
+    if (ordersPending) {
+      throw new AssertionError("The test called inEveryOrder, but not run() on its result.");
+    }
+    orders().checkEnd();
+  }
+
+  /** Returns the result of the run so far. */
+  public RunResult result(long seed, @Nullable Throwable failure) {
+    return new RunResult(
+        seed,
+        failure,
+        failure == null ? "" : story.text(),
+        calls.stream().map(Call::code).toList(),
+        calls.stream().flatMap(call -> call.taken().get().stream()).toList(),
+        List.copyOf(alternatives));
+  }
+}

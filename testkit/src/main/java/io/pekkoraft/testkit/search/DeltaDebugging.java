@@ -1,0 +1,41 @@
+package io.pekkoraft.testkit.search;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Removes the elements of a list that a failure does not need. */
+public final class DeltaDebugging {
+  private DeltaDebugging() {}
+
+  /**
+   * Tries to remove blocks of consecutive elements, and halves the block size in each round.
+   *
+   * @param smallest returns the smallest list that is known to fail
+   * @param adopt returns whether a list fails too, and then makes it or a part of it the smallest
+   */
+  public static <T> void removeBlocks(Supplier<List<T>> smallest, Predicate<List<T>> adopt) {
+    for (int length = Math.max(1, smallest.get().size() / 2); length > 0; length /= 2) {
+      int from = 0;
+      while (from < smallest.get().size()) {
+        List<T> fewer = new ArrayList<>(smallest.get());
+        fewer.subList(from, Math.min(from + length, fewer.size())).clear();
+        if (!adopt.test(fewer)) {
+          from += length;
+        }
+      }
+    }
+  }
+
+  /** Like {@link #removeBlocks}, but tries to remove all elements of one kind at a time. */
+  public static <T, K extends Comparable<K>> void removeKinds(
+      Supplier<List<T>> smallest, Function<T, K> kindOf, Predicate<List<T>> adopt) {
+    for (K kind : smallest.get().stream().map(kindOf).distinct().sorted().toList()) {
+      var unused =
+          adopt.test(
+              smallest.get().stream().filter(one -> !kindOf.apply(one).equals(kind)).toList());
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.pekkoraft.testkit.search;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers the held messages, and runs the test's actions among them, in the order of one run. */
+public final class OrderDelivery {
+  /** The virtual time in which the consequences of a step happen, before the next one begins. */
+  public static final Duration GAP = Duration.ofMillis(10);
+
+  static final String RUN = "run";
+  private static final String DELIVER = "deliver";
+  private static final String COPY = "copy";
+  private static final String LOSE = "lose";
+  private static final int MOST_STEPS = 500;
+
+  /**
+   * A held message of either kit.
+   *
+   * @param identity the same object for as long as the message is held
+   * @param name the class and the link, as in {@code Heartbeat a->b}
+   */
+  public record Message(
+      Object identity, String name, Runnable deliver, Runnable copy, Runnable lose) {}
+
+  private final Choices choices;
+  private final Supplier<List<Message>> held;
+  private final Runnable elapseGap;
+  private final Runnable endHolds;
+  private final Map<String, Runnable> actions = new LinkedHashMap<>();
+  private final Set<String> fates = new LinkedHashSet<>(List.of(DELIVER));
+  private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
+  private final Map<String, Integer> namesakes = new HashMap<>();
+  private final List<String> done = new ArrayList<>();
+  private final List<Choice> taken = new ArrayList<>();
+  private int call;
+  private int limit;
+  private boolean begun;
+
+  /**
+   * @param held returns the messages that are held now, oldest first
+   * @param limit the default for the greatest number of orders
+   */
+  public OrderDelivery(
+      Choices choices,
+      Supplier<List<Message>> held,
+      Runnable elapseGap,
+      Runnable endHolds,
+      int limit) {
+    this.choices = choices;
+    this.held = held;
+    this.elapseGap = elapseGap;
+    this.endHolds = endHolds;
+    this.limit = limit;
+    choices.setOrdersPending(true);
+  }
+
+  public void allowLoss() {
+    fates.add(LOSE);
+  }
+
+  public void allowCopies() {
+    fates.add(COPY);
+  }
+
+  public void limit(int orders) {
+    if (orders < 1) {
+      throw new IllegalArgumentException("the number of orders must be at least 1, not " + orders);
+    }
+    limit = orders;
+  }
+
+  public void add(String name, Runnable action) {
+    if (name.isBlank()
+        || actions.putIfAbsent(ScriptStep.parse(RUN + " " + name).action(), action) != null) {
+      throw new IllegalArgumentException(
+          "each action needs a name of its own, but \"" + name + "\" is blank or taken");
+    }
+  }
+
+  /**
+   * Takes all steps, and returns them.
+   *
+   * @param script the first steps, or null to leave the order to the search
+   */
+  public List<String> run(@Nullable String script) {
+    if (begun) {
+      throw new IllegalStateException(
+          "this order has already run; hold messages and call inEveryOrder again");
+    }
+    begun = true;
+    choices.setOrdersPending(false);
+    elapseGap.run();
+    if (script == null) {
+      call = choices.call(".run(", () -> taken);
+    }
+    List<ScriptStep> given = script == null ? choices.given(call) : ScriptStep.parseAll(script);
+    if (given == null) {
+      search(choices.orders());
+    } else {
+      replay(given);
+    }
+    endHolds.run();
+    return List.copyOf(done);
+  }
+
+  /** Decides the fate of each message when it appears, because the time of a loss has no effect. */
+  private void search(OrderTree orders) {
+    orders.allow(limit);
+    Map<String, String> nextStep = new HashMap<>();
+    while (true) {
+      for (String name : messages().keySet()) {
+        if (!nextStep.containsKey(name)) {
+          List<String> options = fates.stream().map(verb -> verb + " " + name).toList();
+          String fate =
+              options.get(
+                  options.size() == 1 ? 0 : orders.chooseFate(options, choices.story().nowNanos()));
+          nextStep.put(name, fate);
+          if (fate.startsWith(LOSE)) {
+            take(fate);
+          }
+        }
+      }
+      List<String> options = new ArrayList<>();
+      for (String name : messages().keySet()) {
+        options.add(done.contains(COPY + " " + name) ? DELIVER + " " + name : nextStep.get(name));
+      }
+      options.addAll(actions.keySet());
+      if (options.isEmpty()) {
+        break;
+      }
+      take(options.get(orders.chooseStep(options, choices.story().nowNanos())));
+    }
+    if (names.isEmpty() && orders.runs() == 0) {
+      throw new OrderTree.Unsearchable(
+          "The test holds no message, so there is no order to try.\n"
+              + "Call hold before the messages are sent, and wait until they are held. Only"
+              + " messages between processes can be held.");
+    }
+  }
+
+  /**
+   * Takes the given steps, and then the others in their original order. So each part of a failed
+   * order stands for an order that the search could have chosen, and that a correct program passes.
+   */
+  private void replay(List<ScriptStep> given) {
+    given.forEach(step -> take(closest(choices.byName(step))));
+    for (List<String> rest = possible(DELIVER); !rest.isEmpty(); rest = possible(DELIVER)) {
+      perform(rest.get(0));
+    }
+  }
+
+  private List<String> possible(String verb) {
+    return Stream.concat(
+            messages().keySet().stream().map(name -> verb + " " + name), actions.keySet().stream())
+        .toList();
+  }
+
+  /**
+   * Returns the step itself if it is possible. Otherwise one end of the link may differ, because
+   * another seed may have placed the leader or a singleton in another process.
+   */
+  private String closest(ScriptStep step) {
+    List<String> possible =
+        possible(List.of(COPY, LOSE).contains(step.verb()) ? step.verb() : DELIVER);
+    String wanted = step.toString();
+    String member = "(" + String.join("|", choices.members()) + ")\\b";
+    for (String ignored :
+        List.of("$", ScriptStep.ARROW + member, " " + member + ScriptStep.ARROW)) {
+      for (String candidate : possible) {
+        if (candidate.replaceFirst(ignored, "*").equals(wanted.replaceFirst(ignored, "*"))) {
+          return candidate;
+        }
+      }
+    }
+    throw step.invalid("is not possible now; the possible steps are " + possible);
+  }
+
+  private Map<String, Message> messages() {
+    Map<String, Message> messages = new LinkedHashMap<>();
+    for (Message message : held.get()) {
+      messages.put(
+          names.computeIfAbsent(message.identity(), first -> numbered(message.name())), message);
+    }
+    return messages;
+  }
+
+  private String numbered(String name) {
+    int number = namesakes.merge(name, 1, Integer::sum);
+    return number == 1 ? name : name + " #" + number;
+  }
+
+  private void take(String step) {
+    taken.add(new Choice(call, ScriptStep.parse(step), choices.ranking()));
+    perform(step);
+  }
+
+  private void perform(String step) {
+    if (done.size() == MOST_STEPS) {
+      throw new OrderTree.Unsearchable(
+          "An order has more than "
+              + MOST_STEPS
+              + " steps. Hold fewer messages, or end the hold"
+              + " before inEveryOrder, so that new messages do not join the order.");
+    }
+    done.add(step);
+    Runnable action = actions.remove(step);
+    if (action != null) {
+      choices.story().step(step);
+      action.run();
+    } else {
+      Message message =
+          Objects.requireNonNull(messages().get(step.substring(step.indexOf(' ') + 1)));
+      if (step.startsWith(LOSE)) {
+        message.lose().run();
+        return;
+      }
+      (step.startsWith(COPY) ? message.copy() : message.deliver()).run();
+    }
+    elapseGap.run();
+  }
+}

@@ -1,0 +1,134 @@
+package io.pekkoraft.testkit.search;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/**
+ * The orders that the runs of one test have taken. Each node is a choice, and each run is a path
+ * from the root to a leaf.
+ *
+ * <p>A run enters only branches that still have an untried leaf. So no order runs twice, and all
+ * have run when the root is finished. Among those branches it chooses at random, so that a search
+ * which stops early has sampled the whole tree. The argument needs a test that repeats itself, so
+ * each visit of a node has to find the same options at the same virtual time.
+ */
+public final class OrderTree {
+  /** Reports a test whose orders cannot be enumerated. */
+  static final class Unsearchable extends AssertionError {
+    private static final long serialVersionUID = 1L;
+
+    Unsearchable(String reason) {
+      super(reason);
+    }
+  }
+
+  private static final class Node {
+    final Map<Integer, Node> children = new HashMap<>(2);
+    int options;
+    int optionsHash;
+    long nanos;
+    boolean finished;
+
+    int[] open() {
+      return IntStream.range(0, options)
+          .filter(i -> !children.containsKey(i) || !children.get(i).finished)
+          .toArray();
+    }
+  }
+
+  private final SplittableRandom random;
+  private final Node root = new Node();
+  private final Deque<Node> path = new ArrayDeque<>(List.of(root));
+  private int runs;
+  private int limit;
+
+  /** The share of messages that this run may lose or double. Some bugs need most of them intact. */
+  private double faultShare;
+
+  OrderTree(long seed) {
+    random = new SplittableRandom(seed);
+  }
+
+  void allow(int orders) {
+    limit = Math.max(limit, orders);
+  }
+
+  /** Returns the number of orders that have passed. */
+  public int runs() {
+    return runs;
+  }
+
+  /** Returns the index of the next step. The first run takes the first option of each choice. */
+  int chooseStep(List<String> options, long nowNanos) {
+    return choose(options, nowNanos, runs > 0);
+  }
+
+  /** Like {@link #chooseStep}, but prefers the first option, which leaves a message intact. */
+  int chooseFate(List<String> options, long nowNanos) {
+    return choose(options, nowNanos, random.nextDouble() < faultShare);
+  }
+
+  private int choose(List<String> options, long nowNanos, boolean atRandom) {
+    Node node = path.getLast();
+    if (node.options > 0 && (node.optionsHash != options.hashCode() || node.nanos != nowNanos)) {
+      throw differs(node, "has " + options + " at " + Story.seconds(nowNanos));
+    }
+    node.options = options.size();
+    node.optionsHash = options.hashCode();
+    node.nanos = nowNanos;
+    int[] open = node.open();
+    int chosen = open[atRandom ? random.nextInt(open.length) : 0];
+    path.add(node.children.computeIfAbsent(chosen, i -> new Node()));
+    return chosen;
+  }
+
+  void checkEnd() {
+    if (path.getLast().options > 0) {
+      throw differs(path.getLast(), "has none");
+    }
+  }
+
+  private static Unsearchable differs(Node node, String now) {
+    return new Unsearchable(
+        "The test does not repeat itself, so its orders cannot be enumerated.\n"
+            + "After the same steps, an earlier run had "
+            + node.options
+            + " options at "
+            + Story.seconds(node.nanos)
+            + ", but this run "
+            + now
+            + ".\nLook for static state, threads, real time and random numbers without a seed.");
+  }
+
+  /** Ends a run that has passed, and returns whether another order should run. */
+  public boolean next() {
+    runs++;
+    while (!path.isEmpty()) {
+      Node node = path.removeLast();
+      node.finished = node.open().length == 0;
+    }
+    path.add(root);
+    faultShare = random.nextDouble();
+    return !root.finished && runs < limit;
+  }
+
+  /** Returns whether the test has asked for its orders. */
+  public boolean isUsed() {
+    return root.options > 0;
+  }
+
+  /** Says how many orders have passed, and whether there are others. */
+  public String summary() {
+    if (root.finished) {
+      return runs == 1 ? "passed in its only order" : "passed in all " + runs + " orders";
+    }
+    return "passed in a random sample of "
+        + runs
+        + " orders; there are more, which atMost can allow";
+  }
+}

@@ -1,0 +1,221 @@
+package io.pekkoraft.testkit.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.Hold;
+import io.pekkoraft.testkit.Orders;
+import io.pekkoraft.testkit.RunByJUnit;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** Runs tests in every order through JUnit, and inspects the orders and the reports. */
+@Tag("slow")
+class OrdersTest {
+  private static final List<List<String>> ORDERS = new ArrayList<>();
+  private static int open;
+  private String printed = "";
+
+  /** Holds one heartbeat to each follower. */
+  private static Orders heartbeats(Cluster cluster) {
+    cluster.awaitLeader();
+    cluster.awaitConverged();
+    Hold<Heartbeat> hold = cluster.hold(Heartbeat.class);
+    cluster.await("heartbeats", Duration.ofSeconds(1), () -> !hold.messages().isEmpty());
+    hold.end();
+    return cluster.inEveryOrder(hold);
+  }
+
+  /** Run only by the tests below. */
+  static class Group {
+    @TempDir Path directory;
+
+    @BeforeEach
+    void open() throws IOException {
+      assertThat(open++).isZero();
+      Files.createFile(directory.resolve("only once"));
+    }
+
+    @AfterEach
+    void close() {
+      open--;
+    }
+
+    @RaftTest(members = 4)
+    void with_an_action(Cluster cluster) {
+      ORDERS.add(heartbeats(cluster).with("crash", () -> cluster.crash("a")).atMost(24).run());
+    }
+
+    @RaftTest
+    void lost_or_doubled(Cluster cluster) {
+      ORDERS.add(heartbeats(cluster).orLost().orDoubled().run());
+    }
+
+    @RaftTest(members = 5)
+    void sampled(Cluster cluster) {
+      ORDERS.add(heartbeats(cluster).atMost(23).run());
+    }
+
+    @RaftTest
+    void holds_nothing(Cluster cluster) {
+      cluster.inEveryOrder().with("crash", () -> cluster.crash("a")).run();
+    }
+
+    @RaftTest
+    void differs(Cluster cluster) {
+      cluster.elapse(5_000L * ORDERS.size());
+      ORDERS.add(heartbeats(cluster).run());
+    }
+
+    @RaftTest
+    void ends_early(Cluster cluster) {
+      if (ORDERS.isEmpty()) {
+        ORDERS.add(heartbeats(cluster).run());
+      }
+    }
+
+    @RaftTest
+    void forgets_to_run(Cluster cluster) {
+      heartbeats(cluster);
+    }
+
+    @RaftTest(members = 7)
+    void fails(Cluster cluster) {
+      Orders orders = heartbeats(cluster);
+      String last = cluster.others(cluster.awaitLeader()).get(5);
+      assertThat(orders.run().get(0)).doesNotEndWith(last);
+    }
+  }
+
+  /** Run only by the tests below. Process a answers each number with a text. */
+  static class Application {
+    private final List<String> received = new ArrayList<>();
+
+    @RegisterExtension
+    final ApplicationExtension processes =
+        ApplicationExtension.of(
+            ApplicationTestKit.ofGuardian(
+                    name ->
+                        Behaviors.receive(
+                            (context, message) -> {
+                              received.add(name + message);
+                              if (message instanceof Integer) {
+                                tell(context.getSystem(), "b", "reply" + message);
+                              }
+                              return Behaviors.same();
+                            }))
+                .processes(2));
+
+    private static void tell(ActorSystem<?> from, String to, Object message) {
+      ActorRefResolver.get(from)
+          .resolveActorRef("pekko://application@" + to + ":2551/user")
+          .tell(message);
+    }
+
+    @Test
+    void with_replies(ApplicationCluster cluster) {
+      cluster.hold(Comparable.class);
+      tell(cluster.system("b"), "a", 1);
+      tell(cluster.system("b"), "a", 2);
+      cluster.inEveryOrder().run();
+      ORDERS.add(received);
+    }
+  }
+
+  private List<Throwable> run(Class<?> type, String method, Class<?> cluster) {
+    ORDERS.clear();
+    PrintStream out = System.out;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    try {
+      return RunByJUnit.run(type, method, "raft.seed", "1", cluster).getFailures().stream()
+          .map(TestExecutionSummary.Failure::getException)
+          .toList();
+    } finally {
+      System.setOut(out);
+      printed = bytes.toString(StandardCharsets.UTF_8);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "with_an_action, 24, all",
+    "lost_or_doubled, 19, all",
+    "sampled, 23, a random sample of"
+  })
+  void each_order_runs_once_and_the_kit_says_whether_there_are_more(
+      String test, int orders, String claim) {
+    assertThat(run(Group.class, test, Cluster.class)).isEmpty();
+    assertThat(ORDERS).hasSize(orders).doesNotHaveDuplicates();
+    assertThat(printed).contains("passed in " + claim + " " + orders + " orders");
+  }
+
+  @Test
+  void the_replies_of_an_application_join_the_order() {
+    assertThat(run(Application.class, "with_replies", ApplicationCluster.class)).isEmpty();
+    assertThat(ORDERS)
+        .hasSize(6)
+        .doesNotHaveDuplicates()
+        .contains(List.of("a2", "breply2", "a1", "breply1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "holds_nothing, holds no message",
+    "differs, does not repeat itself",
+    "ends_early, does not repeat itself",
+    "forgets_to_run, but not run()"
+  })
+  void a_test_that_cannot_be_searched_fails_with_the_reason(String test, String reason) {
+    assertThat(run(Group.class, test, Cluster.class).get(0)).hasMessageContaining(reason);
+    assertThat(printed).doesNotContain("passed");
+  }
+
+  @Test
+  void a_failed_order_shrinks_to_steps_that_hold_for_other_seeds() {
+    assertThat(run(Group.class, "fails", Cluster.class).get(0).getSuppressed()[0].getMessage())
+        .containsSubsequence(
+            "not to end with",
+            "becomes leader",
+            "hold Heartbeat",
+            "release Heartbeat",
+            "from 6 to 1",
+            "deliver Heartbeat leader->follower6",
+            "10 of 10 other seeds",
+            "-Draft.seed=1",
+            "picture: ");
+  }
+
+  @Test
+  void a_cluster_that_junit_has_not_made_takes_only_a_given_order() {
+    assertThat(heartbeats(Cluster.of(3)).run("lose Heartbeat leader->follower2"))
+        .map(step -> step.split(" ", -1)[0])
+        .containsExactly("lose", "deliver");
+    assertThatThrownBy(() -> heartbeats(Cluster.of(3)).run("deliver Heartbeat leader->z"))
+        .hasMessageContaining("the possible steps are [deliver Heartbeat");
+    assertThatThrownBy(() -> heartbeats(Cluster.of(3)).run()).hasMessageContaining("@RaftTest");
+  }
+}

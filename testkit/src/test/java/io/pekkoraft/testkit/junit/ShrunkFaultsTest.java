@@ -1,0 +1,162 @@
+package io.pekkoraft.testkit.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.RunByJUnit;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.search.Choices;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that random faults are recorded as steps, and that a failure shrinks to a few of them. */
+@Tag("slow")
+class ShrunkFaultsTest {
+  private static final Duration SHORT = Duration.ofSeconds(15);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  /** Each command flips a bit. Its {@code restore} wrongly keeps the bits that are already set. */
+  private static final class Bits implements StateMachine {
+    private final BitSet bits = new BitSet();
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      bits.flip(command[0]);
+      return new byte[0];
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      out.write(bits.toByteArray());
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      bits.or(BitSet.valueOf(in.readAllBytes()));
+    }
+  }
+
+  /** Run only by the tests below. */
+  static class Faulty {
+    static final RaftTestKit KIT =
+        RaftTestKit.of(Bits::new).commands(random -> new byte[] {(byte) random.nextInt(64)});
+    private static int runs;
+
+    @RaftTest
+    void keeps_old_state(Cluster cluster) {
+      cluster.faults(MINUTE);
+    }
+
+    @RaftTest
+    void fails_only_once(Cluster cluster) {
+      cluster.faults(Duration.ofSeconds(1));
+      assertThat(runs++).isPositive();
+    }
+  }
+
+  private static String report(String test) {
+    Faulty.runs = 0;
+    return String.valueOf(
+        RunByJUnit.run(Faulty.class, test, "raft.seed", "2", Cluster.class)
+            .getFailures()
+            .get(0)
+            .getException()
+            .getSuppressed()[0]
+            .getMessage());
+  }
+
+  private static String recorded(Choices choices) {
+    return choices.result(0, null).steps().stream()
+        .map(choice -> choice.step().toString())
+        .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void a_restore_that_keeps_old_state_shrinks_to_a_step_that_fails_with_another_seed() {
+    String report = report("keeps_old_state");
+    String steps = report.split("\"\"\"", -1)[1].strip();
+    assertThat(report.lines()).hasSizeLessThan(45);
+    assertThat(steps).hasLineCount(1);
+    assertThatThrownBy(() -> Faulty.KIT.seed(99).start().faults(MINUTE, steps))
+        .isInstanceOf(InvariantViolation.class);
+  }
+
+  @Test
+  void a_failure_that_does_not_repeat_itself_is_not_shrunk() {
+    assertThat(report("fails_only_once"))
+        .contains("does not repeat itself")
+        .doesNotContain("regression");
+  }
+
+  @Test
+  void the_recorded_faults_of_a_group_repeat_its_run() {
+    for (int seed = 1; seed <= 20; seed++) {
+      Cluster random = RaftTestKit.protocol().seed(seed).start();
+      random.faults(SHORT);
+      Cluster given = RaftTestKit.protocol().seed(seed).start();
+      given.faults(SHORT, recorded(random.choices()));
+      for (String member : given.members()) {
+        assertThat(given.sent(member, Heartbeat.class))
+            .as("seed %d", seed)
+            .isEqualTo(random.sent(member, Heartbeat.class));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void the_recorded_faults_of_an_application_repeat_its_run(int processes) {
+    ApplicationTestKit kit = ApplicationTestKit.of(system -> {}).processes(processes);
+    try (ApplicationCluster random = kit.start();
+        ApplicationCluster given = kit.start()) {
+      random.faults(SHORT.multipliedBy(2));
+      given.faults(SHORT.multipliedBy(2), recorded(random.choices()));
+      assertThat(withoutRepairs(given)).isEqualTo(withoutRepairs(random));
+    }
+  }
+
+  /** Overlapping cuts of one link are repaired twice, and the second repair has no effect. */
+  private static List<String> withoutRepairs(ApplicationCluster cluster) {
+    return cluster.world().lines().stream().filter(line -> !line.contains("heal")).toList();
+  }
+
+  @Test
+  void a_violation_ends_the_run_while_a_handler_is_paused() {
+    try (ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).processes(1).start()) {
+      cluster.world().schedule(1, () -> cluster.machine("a").run(() -> cluster.work(SHORT)));
+      cluster.always("a is not paused", () -> !cluster.machine("a").isPaused());
+      assertThatThrownBy(() -> cluster.faults(MINUTE, "at 1 s: pause a"))
+          .isInstanceOf(InvariantViolation.class);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "crash a, must have the form",
+    "at 16 s: crash a, after the faults have ended",
+    "at 1 s: burn a, names no fault",
+    "at 1 s: crash z, must name some of",
+    "at 1 s: cut a, a->b",
+    "at 1 s: slow-disk a, needs a value for factor"
+  })
+  void a_wrong_step_is_refused(String step, String advice) {
+    assertThatThrownBy(() -> Cluster.of(3).faults(SHORT, step))
+        .hasMessageContainingAll(step, advice);
+  }
+}
