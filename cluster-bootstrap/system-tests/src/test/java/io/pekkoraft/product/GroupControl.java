@@ -42,8 +42,10 @@ final class GroupControl {
   private static void requireAliveButNotReady(Run run, Node node) {
     AppProcess process = node.process();
     RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());
+    // A process that has left its Cluster needs a restart, whatever its groups do.
+    boolean isInCluster = !health.reason().contains("stops its entities and singletons for good");
     run.require(
-        health.alive() && !health.ready(),
+        health.alive() == isInCluster && !health.ready(),
         Invariant.STOP_IS_NO_FAILURE,
         () -> node + " has stopped the ledger, and reports " + health);
   }
