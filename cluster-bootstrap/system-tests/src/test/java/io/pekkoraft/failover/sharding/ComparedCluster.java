@@ -191,8 +191,8 @@ final class ComparedCluster implements AutoCloseable {
   @SuppressWarnings("try") // the resource is the fault
   void whileFrozen(String node, Runnable steps) {
     faulted.add(node);
-    trace.freezes(node);
     try (Frozen frozen = Frozen.of(cluster.process(node).pid())) {
+      trace.freezes(node, System.nanoTime());
       steps.run();
     }
   }

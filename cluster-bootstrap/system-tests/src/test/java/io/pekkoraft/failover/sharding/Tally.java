@@ -2,10 +2,12 @@ package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.failover.Report;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,6 +30,7 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   private final ActorPath path;
   private final ActorRefResolver resolver;
   private long instance;
+  private OptionalLong writingSinceNanos = OptionalLong.empty();
 
   private Tally(String id, ActorContext<String> context) {
     // Pekko does not start a singleton again that has stopped because the journal was unavailable.
@@ -47,6 +50,9 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   public SignalHandler<Long> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), count -> instance = System.nanoTime())
+        .onSignal(
+            PreRestart.instance(),
+            count -> writingSinceNanos.ifPresent(began -> Report.say("write-failed", began)))
         .build();
   }
 
@@ -66,15 +72,18 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
       Report.say("began", id, instance, taken, began, count);
       String[] words = command.split(" ", 2);
       ActorRef<Long> replyTo = resolver.resolveActorRef(words[1]);
-      return words[0].equals("get")
-          ? Effect().reply(replyTo, count)
-          : Effect()
-              .persist(words[0])
-              .thenRun(
-                  (Long stored) -> {
-                    Report.say("confirmed", id, instance, stored, words[0]);
-                    replyTo.tell(stored);
-                  });
+      if (words[0].equals("get")) {
+        return Effect().reply(replyTo, count);
+      }
+      writingSinceNanos = OptionalLong.of(began);
+      return Effect()
+          .persist(words[0])
+          .thenRun(
+              (Long stored) -> {
+                writingSinceNanos = OptionalLong.empty();
+                Report.say("confirmed", id, instance, stored, words[0]);
+                replyTo.tell(stored);
+              });
     };
   }
 

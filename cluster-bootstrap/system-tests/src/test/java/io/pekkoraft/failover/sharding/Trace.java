@@ -51,7 +51,15 @@ final class Trace {
   /** The time of each stream's latest element or of its end, by the time of its start. */
   private final TreeMap<Long, Long> streams = new TreeMap<>();
 
-  private final Set<String> frozen = new HashSet<>();
+  private final Map<String, Long> frozenAtNanos = new HashMap<>();
+
+  /**
+   * Failed writes that were open when their node froze. They do not count as lost messages: a long
+   * freeze outlasts the journal's deadline under either provider, and chance decides on which side
+   * a write is open.
+   */
+  private long frozenWrites;
+
   private long endedProcesses;
 
   /** Forgets the previous fault. */
@@ -62,7 +70,8 @@ final class Trace {
     routes.clear();
     routesOfEnded.clear();
     streams.clear();
-    frozen.clear();
+    frozenAtNanos.clear();
+    frozenWrites = 0;
     endedProcesses = 0;
   }
 
@@ -70,8 +79,8 @@ final class Trace {
    * Marks a node as frozen. If it exits, its requests are ignored, because its own freeze delayed
    * them.
    */
-  synchronized void freezes(String node) {
-    frozen.add(node);
+  synchronized void freezes(String node, long nowNanos) {
+    frozenAtNanos.put(node, nowNanos);
   }
 
   synchronized void hear(String node, Report report) {
@@ -93,6 +102,11 @@ final class Trace {
           request.answeredNanos = report.number(2);
         }
       }
+      case "write-failed" -> {
+        if (report.number(0) < frozenAtNanos.getOrDefault(node, Long.MIN_VALUE)) {
+          frozenWrites++;
+        }
+      }
       case "ended" -> processEnded(node);
       default -> {}
     }
@@ -111,7 +125,7 @@ final class Trace {
     endedProcesses++;
     running.values().stream().filter(instance -> instance.node.equals(node)).forEach(ended::add);
     running.values().removeIf(instance -> instance.node.equals(node));
-    if (!frozen.contains(node)) {
+    if (!frozenAtNanos.containsKey(node)) {
       routes.values().stream()
           .filter(route -> route.sender().equals(node) && !route.requests().isEmpty())
           .map(Trace::closed)
@@ -159,7 +173,8 @@ final class Trace {
     Map<Loss, Long> losses = new EnumMap<>(Loss.class);
     losses.put(Loss.PROCESSES, endedProcesses);
     losses.put(Loss.ENTITIES, ended.stream().filter(before::contains).count());
-    losses.put(Loss.MESSAGES, all.stream().mapToLong(Trace::lostMessages).sum());
+    long unanswered = all.stream().mapToLong(Trace::lostMessages).sum();
+    losses.put(Loss.MESSAGES, Math.max(0, unanswered - frozenWrites));
     losses.put(Loss.STREAMS, streams.entrySet().stream().filter(this::ranTooLong).count());
     losses.put(
         Loss.STOP_MESSAGES, ended.stream().filter(instance -> !instance.gotStopMessage).count());

@@ -49,11 +49,22 @@ class TraceTest {
 
   @Test
   void the_open_requests_of_an_ended_process_are_lost_unless_it_was_frozen() {
-    trace.freezes("c");
+    trace.freezes("c", 0);
     for (String node : List.of("b", "c")) {
       hear(node, "asked x 1 10ms", "asked x 2 30ms", "ended");
     }
     assertThat(losses()).containsEntry(Loss.MESSAGES, 2L).containsEntry(Loss.WAIT, 20L);
+  }
+
+  @Test
+  void a_failed_write_counts_as_lost_unless_it_was_open_when_its_node_froze() {
+    trace.freezes("c", 15_000_000);
+    hear("a", "asked x 1 10ms", "asked x 2 20ms", "asked x 3 30ms", "answered x 3 50ms");
+    hear("b", "write-failed 10ms");
+    hear("c", "write-failed 20ms");
+    assertThat(losses()).containsEntry(Loss.MESSAGES, 2L);
+    hear("c", "write-failed 10ms");
+    assertThat(losses()).containsEntry(Loss.MESSAGES, 1L);
   }
 
   @Test
