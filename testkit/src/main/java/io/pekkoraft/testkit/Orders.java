@@ -78,9 +78,10 @@ public final class Orders {
    * in the order of sending, and the other actions run.
    *
    * @param steps one step on each line, as a failure report prints them. If a step's message is not
-   *     held, one that differs only in its receiver or its sender takes its place
+   *     held, one that differs only in its receiver or its sender takes its place. If there is
+   *     none, the step waits until its message is sent
    * @return all steps, as for {@link #run()}
-   * @throws IllegalArgumentException if a step is not possible
+   * @throws IllegalArgumentException if a step never becomes possible
    */
   public List<String> run(String steps) {
     return delivery.run(Objects.requireNonNull(steps, "steps"));

@@ -25,6 +25,18 @@ final class ApplicationFaults {
   private static final String LOSE_POWER = "lose-power";
   private static final String TERMINATE = "terminate";
 
+  /** The names under which planned faults are counted, where they differ from their verbs. */
+  private static final Map<String, String> KIND_OF_VERB =
+      Map.of(
+          FaultPeriod.ISOLATE,
+          "cut off",
+          FaultPeriod.CUT,
+          "cut one way",
+          LOSE_POWER,
+          "loss of power",
+          TERMINATE,
+          "termination");
+
   private final ApplicationCluster cluster;
   private final Duration duration;
   private final FaultPeriod period;
@@ -97,7 +109,11 @@ final class ApplicationFaults {
     }
     cluster.elapse(duration);
     end();
-    period.played().forEach((verb, count) -> counts.merge(verb, count, Integer::sum));
+    period
+        .played()
+        .forEach(
+            (verb, count) ->
+                counts.merge(KIND_OF_VERB.getOrDefault(verb, verb), count, Integer::sum));
     return counts;
   }
 

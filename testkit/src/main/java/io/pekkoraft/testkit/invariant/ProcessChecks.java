@@ -210,7 +210,7 @@ public final class ProcessChecks implements NodeObserver {
             || absurdTerm
             || (timeoutMismatch && simulation.options().membersDiffer())
             || simulation.network().copies().isAny(),
-        "nobody lies here, so there is no alarm",
+        "a member raises an alarm only if the test allows it",
         node,
         () -> what);
   }
@@ -242,7 +242,7 @@ public final class ProcessChecks implements NodeObserver {
     simulation.note(node, "another result at " + index + " than on " + other);
     invariants.check(
         simulation.workload().runsApplication(),
-        "nobody's results differ, so nobody says so",
+        "no member reports that its results differ from the others'",
         node,
         () -> index + ", and " + other);
   }

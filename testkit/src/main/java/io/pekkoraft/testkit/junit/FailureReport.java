@@ -9,13 +9,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.MultipleFailuresError;
 
 /** Reports a failed test on one screen: the expectation, the story, and how to repeat the run. */
 final class FailureReport {
   private static final int MESSAGE_LINES = 8;
   private static final int WIDTH = 200;
+
+  /** Matches the classes that throw on behalf of their callers. */
+  private static final Pattern LIBRARY =
+      Pattern.compile("(java|jdk|scala|kotlin|org\\.(junit|assertj|hamcrest|scalatest))\\.");
 
   /** A suppressed exception that adds the report to a failure's stack trace. */
   private static final class HowToSeeItAgain extends RuntimeException {
@@ -76,6 +83,11 @@ final class FailureReport {
     List<String> lines =
         new ArrayList<>(Objects.requireNonNullElse(message, failure.toString()).lines().toList());
     lines.removeIf(line -> line.isBlank() || line.contains(replay()));
+    if (failure instanceof InvariantViolation violation) {
+      // The name of an invariant says what should be true, so it would mislead on its own.
+      lines.replaceAll(
+          line -> line.equals(violation.invariant()) ? "The check \"" + line + "\" failed:" : line);
+    }
     if (lines.size() > MESSAGE_LINES) {
       lines.subList(MESSAGE_LINES / 2, lines.size() - MESSAGE_LINES / 2).clear();
       lines.add(MESSAGE_LINES / 2, "...");
@@ -91,9 +103,17 @@ final class FailureReport {
     if (failure instanceof InvariantViolation violation) {
       return violation.invariant().replaceAll("\\b(\\d+|[a-z])\\b", "");
     }
-    return failure.getClass().getName()
-        + Arrays.stream(failure.getStackTrace()).findFirst()
-        + linesOfTest(failure);
+    if (failure instanceof MultipleFailuresError several && several.hasFailures()) {
+      return kindOf(several.getFailures().get(0));
+    }
+    return failure.getClass().getName() + origin(failure) + linesOfTest(failure);
+  }
+
+  /** Returns the line that has failed, which may be in a helper of the test. */
+  private static Optional<StackTraceElement> origin(Throwable failure) {
+    return Arrays.stream(failure.getStackTrace())
+        .filter(frame -> !LIBRARY.matcher(frame.getClassName()).lookingAt())
+        .findFirst();
   }
 
   private List<String> linesOfTest(Throwable failure) {

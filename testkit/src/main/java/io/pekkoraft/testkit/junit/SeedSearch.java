@@ -63,6 +63,7 @@ final class SeedSearch {
     context.getExecutionException().ifPresent(this::failed);
     first.close();
     if (first.result().failure() == null) {
+      context.getExecutionException().ifPresent(assumption -> first.plan().orders().exclude());
       otherOrders();
     } else if (context.getExecutionException().isPresent()) {
       explain(first);

@@ -141,7 +141,7 @@ final class TestCopy {
     try {
       part.run();
     } catch (TestAbortedException skipped) {
-      // A failed assumption excludes only this run.
+      run.plan().orders().exclude();
     } catch (OutOfMemoryError fatal) {
       throw fatal;
     } catch (Throwable failure) {

@@ -39,8 +39,11 @@ public final class ScenarioTests {
   /**
    * Returns a test for each {@code *.scenario} file in the folder, and a container for each
    * subfolder.
+   *
+   * @throws IllegalArgumentException if there is no such file
    */
   public static Stream<DynamicNode> in(Path folder) {
+    requireScenarios(folder);
     return tests(folder, RaftTestKit.protocol(), mavenCommand());
   }
 
@@ -57,7 +60,21 @@ public final class ScenarioTests {
           "scenarios need a kit from RaftTestKit.replicating; omit the kit to test the protocol"
               + " alone");
     }
+    requireScenarios(folder);
     return tests(folder, kit, mavenCommand());
+  }
+
+  /**
+   * Refuses a folder that would test nothing. {@link #ONLY} may select a file of another folder.
+   */
+  private static void requireScenarios(Path folder) {
+    if (System.getProperty(ONLY, "").isEmpty() && files(folder).isEmpty()) {
+      throw new IllegalArgumentException(
+          folder.toAbsolutePath()
+              + " has no file whose name ends in "
+              + SUFFIX
+              + "; check the path and the names of the files");
+    }
   }
 
   /**

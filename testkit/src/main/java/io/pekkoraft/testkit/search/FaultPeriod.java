@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultPeriod {
   public static final String CUT = "cut";
   public static final String PAUSE = "pause";
-  static final String ISOLATE = "isolate";
+  public static final String ISOLATE = "isolate";
 
   private static final long SECOND = 1_000_000_000L;
   private static final long LONG_PERIOD = 60 * SECOND;

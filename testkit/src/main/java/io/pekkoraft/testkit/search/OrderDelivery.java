@@ -155,10 +155,28 @@ public final class OrderDelivery {
    * order stands for an order that the search could have chosen, and that a correct program passes.
    */
   private void replay(List<ScriptStep> given) {
-    given.forEach(step -> take(closest(choices.byName(step))));
+    List<ScriptStep> waiting = new ArrayList<>(given);
     for (List<String> rest = possible(DELIVER); !rest.isEmpty(); rest = possible(DELIVER)) {
-      perform(rest.get(0));
+      if (!takeFirstPossible(waiting)) {
+        perform(rest.get(0));
+      }
     }
+    if (!waiting.isEmpty()) {
+      throw waiting.get(0).invalid("was never possible; the steps were " + done);
+    }
+  }
+
+  /** A step may have to wait, because a corrected program sends its message later. */
+  private boolean takeFirstPossible(List<ScriptStep> waiting) {
+    for (int i = 0; i < waiting.size(); i++) {
+      String step = closest(choices.byName(waiting.get(i)));
+      if (step != null) {
+        waiting.remove(i);
+        take(step);
+        return true;
+      }
+    }
+    return false;
   }
 
   private List<String> possible(String verb) {
@@ -169,9 +187,10 @@ public final class OrderDelivery {
 
   /**
    * Returns the step itself if it is possible. Otherwise one end of the link may differ, because
-   * another seed may have placed the leader or a singleton in another process.
+   * another seed may have placed the leader or a singleton in another process. The result is null
+   * if no such step is possible.
    */
-  private String closest(ScriptStep step) {
+  private @Nullable String closest(ScriptStep step) {
     List<String> possible =
         possible(List.of(COPY, LOSE).contains(step.verb()) ? step.verb() : DELIVER);
     String wanted = step.toString();
@@ -184,7 +203,7 @@ public final class OrderDelivery {
         }
       }
     }
-    throw step.invalid("is not possible now; the possible steps are " + possible);
+    return null;
   }
 
   private Map<String, Message> messages() {
@@ -222,6 +241,7 @@ public final class OrderDelivery {
     } else {
       Message message =
           Objects.requireNonNull(messages().get(step.substring(step.indexOf(' ') + 1)));
+      choices.story().markNextStep(step.contains(" #") ? step.substring(step.indexOf(" #")) : "");
       if (step.startsWith(LOSE)) {
         message.lose().run();
         return;

@@ -45,6 +45,7 @@ public final class OrderTree {
   private final Node root = new Node();
   private final Deque<Node> path = new ArrayDeque<>(List.of(root));
   private int runs;
+  private int excluded;
   private int limit;
 
   /** The share of messages that this run may lose or double. Some bugs need most of them intact. */
@@ -105,6 +106,11 @@ public final class OrderTree {
             + ".\nLook for static state, threads, real time and random numbers without a seed.");
   }
 
+  /** Notes that a failed assumption has ended this run. */
+  public void exclude() {
+    excluded++;
+  }
+
   /** Ends a run that has passed, and returns whether another order should run. */
   public boolean next() {
     runs++;
@@ -124,11 +130,16 @@ public final class OrderTree {
 
   /** Says how many orders have passed, and whether there are others. */
   public String summary() {
+    String except =
+        excluded == 0 ? "" : ", except for " + excluded + " that an assumption has excluded";
     if (root.finished) {
-      return runs == 1 ? "passed in its only order" : "passed in all " + runs + " orders";
+      return (runs == 1 ? "passed in its only order" : "passed in all " + runs + " orders")
+          + except;
     }
     return "passed in a random sample of "
         + runs
-        + " orders; there are more, which atMost can allow";
+        + " orders"
+        + except
+        + "; there are more, which atMost can allow";
   }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Story {
   private static final int SHOWN = 24;
   private static final int OPENING = 8;
+  private static final int LAST_REQUESTS = 6;
   private static final int KEPT = 500;
   private static final int WIDTH = 110;
 
@@ -29,6 +30,7 @@ public final class Story {
   private final LongSupplier clock;
   private final List<Line> lines = new ArrayList<>();
   private long count;
+  private String mark = "";
   private @Nullable String leader;
   private boolean reportedSeparately;
 
@@ -47,7 +49,13 @@ public final class Story {
 
   /** Adds an action of the test, or a fault. */
   public void step(String text) {
-    add(Kind.STEP, text);
+    add(Kind.STEP, text + mark);
+    mark = "";
+  }
+
+  /** Appends a text to the next step, to tell apart messages of one kind on one link. */
+  void markNextStep(String text) {
+    mark = text;
   }
 
   /** Adds a request of a client. A test may send hundreds of them. */
@@ -102,6 +110,10 @@ public final class Story {
 
   /** Omits the least important lines first. The first steps and the last lines always stay. */
   private static void shorten(List<Line> lines) {
+    if (lines.size() > SHOWN) {
+      List<Line> requests = lines.stream().filter(line -> line.kind() == Kind.REQUEST).toList();
+      requests.subList(0, Math.max(0, requests.size() - LAST_REQUESTS)).forEach(lines::remove);
+    }
     for (Kind kind : Kind.values()) {
       int index = kind == Kind.STEP ? OPENING : 0;
       while (lines.size() > SHOWN && index < lines.size() - OPENING / 2) {

@@ -2,8 +2,10 @@ package io.pekkoraft.testkit.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.Hold;
 import io.pekkoraft.testkit.Orders;
@@ -100,6 +102,18 @@ class OrdersTest {
     @RaftTest
     void forgets_to_run(Cluster cluster) {
       heartbeats(cluster);
+    }
+
+    @RaftTest
+    void assumes(Cluster cluster) {
+      assumeFalse(heartbeats(cluster).with("nothing", () -> {}).run().get(0).startsWith("run"));
+    }
+
+    @RaftTest
+    void throws_in_a_later_order(Cluster cluster) throws IOException {
+      if (heartbeats(cluster).with("nothing", () -> {}).run().get(0).startsWith("run")) {
+        throw new IOException("too early");
+      }
     }
 
     @RaftTest(members = 7)
@@ -210,12 +224,52 @@ class OrdersTest {
   }
 
   @Test
+  void an_order_that_an_assumption_excludes_does_not_count_as_passed() {
+    assertThat(run(Group.class, "assumes", Cluster.class)).isEmpty();
+    assertThat(printed).contains("all 6 orders, except for 2 that an assumption has excluded");
+  }
+
+  @Test
+  void a_checked_exception_in_a_later_order_is_reported_after_the_cleanup() {
+    assertThat(run(Group.class, "throws_in_a_later_order", Cluster.class).get(0))
+        .hasStackTraceContaining("too early")
+        .hasStackTraceContaining("from 3 to 1");
+    assertThat(open).isZero();
+  }
+
+  @Test
+  void the_story_shows_which_message_has_overtaken_another() {
+    Cluster cluster = Cluster.of(2);
+    cluster.awaitLeader();
+    cluster.hold(Heartbeat.class);
+    cluster.elapse(250);
+    cluster.inEveryOrder().run("deliver Heartbeat leader->follower1 #2");
+    assertThat(cluster.choices().story().text())
+        .containsPattern("release Heartbeat .*#2\n(?s:.*)release Heartbeat [^#\n]*\n");
+  }
+
+  /** A corrected program may send a message only after the one that it used to overtake. */
+  @Test
+  void a_given_step_waits_until_its_message_is_sent() {
+    Cluster cluster = Cluster.of(2);
+    cluster.awaitLeader();
+    cluster.awaitConverged();
+    cluster.elapse(50);
+    Hold<Heartbeat> hold = cluster.hold(Heartbeat.class);
+    cluster.await("a heartbeat", Duration.ofSeconds(1), () -> !hold.messages().isEmpty());
+    cluster.hold(HeartbeatReply.class);
+    assertThat(cluster.inEveryOrder().run("lose HeartbeatReply follower1->leader"))
+        .map(step -> step.substring(0, step.lastIndexOf(' ')))
+        .containsExactly("deliver Heartbeat", "lose HeartbeatReply");
+  }
+
+  @Test
   void a_cluster_that_junit_has_not_made_takes_only_a_given_order() {
     assertThat(heartbeats(Cluster.of(3)).run("lose Heartbeat leader->follower2"))
         .map(step -> step.split(" ", -1)[0])
         .containsExactly("lose", "deliver");
     assertThatThrownBy(() -> heartbeats(Cluster.of(3)).run("deliver Heartbeat leader->z"))
-        .hasMessageContaining("the possible steps are [deliver Heartbeat");
+        .hasMessageContaining("was never possible; the steps were [deliver Heartbeat");
     assertThatThrownBy(() -> heartbeats(Cluster.of(3)).run()).hasMessageContaining("@RaftTest");
   }
 }

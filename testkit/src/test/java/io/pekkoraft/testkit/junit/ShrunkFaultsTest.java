@@ -2,6 +2,9 @@ package io.pekkoraft.testkit.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
@@ -68,17 +71,42 @@ class ShrunkFaultsTest {
       cluster.faults(Duration.ofSeconds(1));
       assertThat(runs++).isPositive();
     }
+
+    @RaftTest
+    void asserts_in_a_helper(Cluster cluster) {
+      failWithAndWithoutFaults(cluster);
+    }
+
+    @RaftTest
+    void asserts_all(Cluster cluster) {
+      assertAll(() -> failWithAndWithoutFaults(cluster));
+    }
+
+    @RaftTest
+    void sends_many_requests(Cluster cluster) {
+      String leader = cluster.awaitLeader();
+      cluster.isolate(leader);
+      cluster.every(Duration.ofMillis(50), () -> cluster.propose(leader));
+      cluster.await("nothing", Duration.ofSeconds(5), () -> false);
+    }
+  }
+
+  private static void failWithAndWithoutFaults(Cluster cluster) {
+    cluster.faults(Duration.ofMillis(100));
+    boolean calm = recorded(cluster.choices()).isEmpty();
+    assertTrue(calm, "the original failure");
+    assertFalse(calm, "another failure");
   }
 
   private static String report(String test) {
     Faulty.runs = 0;
-    return String.valueOf(
+    Throwable[] notes =
         RunByJUnit.run(Faulty.class, test, "raft.seed", "2", Cluster.class)
             .getFailures()
             .get(0)
             .getException()
-            .getSuppressed()[0]
-            .getMessage());
+            .getSuppressed();
+    return String.valueOf(notes[notes.length - 1].getMessage());
   }
 
   private static String recorded(Choices choices) {
@@ -92,9 +120,32 @@ class ShrunkFaultsTest {
     String report = report("keeps_old_state");
     String steps = report.split("\"\"\"", -1)[1].strip();
     assertThat(report.lines()).hasSizeLessThan(45);
+    assertThat(report).containsPattern("The check \".+\" failed:");
     assertThat(steps).hasLineCount(1);
     assertThatThrownBy(() -> Faulty.KIT.seed(99).start().faults(MINUTE, steps))
         .isInstanceOf(InvariantViolation.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"asserts_in_a_helper", "asserts_all"})
+  void shrinking_keeps_the_assertion_that_has_failed(String test) {
+    assertThat(report(test)).contains("the original failure", "For a regression test");
+  }
+
+  @Test
+  void many_requests_do_not_displace_the_changes_of_role() {
+    String report = report("sends_many_requests");
+    assertThat(report).contains("becomes candidate");
+    assertThat(report.lines().filter(line -> line.contains("propose"))).hasSize(6);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, cut off", "6, cut one way"})
+  void long_outages_are_counted_under_the_names_of_the_random_faults(long seed, String kind) {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> {}).processes(2).seed(seed).start()) {
+      assertThat(cluster.faults(MINUTE)).containsKey(kind).doesNotContainKeys("isolate", "cut");
+    }
   }
 
   @Test

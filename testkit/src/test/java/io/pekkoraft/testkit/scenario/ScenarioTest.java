@@ -98,6 +98,16 @@ class ScenarioTest {
   }
 
   @Test
+  void a_folder_without_scenarios_is_refused(@TempDir Path folder) throws IOException {
+    Path inner = Files.createDirectory(folder.resolve("inner"));
+    Files.writeString(inner.resolve("a.scenario.txt"), "formed");
+    assertThatThrownBy(() -> ScenarioTests.in(folder))
+        .hasMessageContainingAll(folder.toString(), "no file whose name ends in .scenario");
+    Files.writeString(inner.resolve("a.scenario"), "formed");
+    assertThat(ScenarioTests.in(folder)).hasSize(1);
+  }
+
+  @Test
   void the_failure_of_a_long_run_shows_its_last_steps_on_one_screen() {
     AssertionError failure =
         play(
@@ -191,7 +201,7 @@ class ScenarioTest {
   void an_invariant_that_is_violated_fails_the_scenario() {
     ScenarioResult result = play("formed", "inject AppendEntries from b to a entries=1");
     assertThat(result.failure())
-        .hasMessageContaining("nobody lies here, so there is no alarm")
+        .hasMessageContaining("a member raises an alarm only if the test allows it")
         .hasNoCause();
     assertThat(String.valueOf(result.failure()).lines()).hasSizeLessThan(20);
   }

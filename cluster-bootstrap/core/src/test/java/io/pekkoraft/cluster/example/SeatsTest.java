@@ -56,7 +56,6 @@ class SeatsTest {
     assertThat(cluster.await(linearizable)).isEqualTo(2);
   }
 
-  // docs: begin orders
   @RaftTest(replicated = Seats.class)
   void two_guests_get_different_seats_in_every_order(Cluster cluster) {
     String leader = cluster.awaitLeader();
@@ -70,7 +69,4 @@ class SeatsTest {
 
     assertThat(List.of(cluster.await(ann), cluster.await(bob))).containsExactlyInAnyOrder(1, 2);
   }
-
-  // docs: end
-
 }

@@ -14,13 +14,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The test of work under a lock that docs/testkit.md shows. Run it with {@code
+ * The test of work under a lock that docs/testkit.md refers to. Run it with {@code
  * -Dtest=SimulatedWorkerTest}.
  */
 @Tag("extended")
 @SuppressWarnings("FutureReturnValueIgnored") // as an application would write it
 class SimulatedWorkerTest {
-  // docs: begin worker
   private final List<Long> writes = new ArrayList<>(); // stands in for a database
   final ApplicationTestKit kit =
       ApplicationTestKit.of(system -> acquire(system, Shared.start(system).lock("billing")));
@@ -56,5 +55,4 @@ class SimulatedWorkerTest {
     cluster.faults(Duration.ofSeconds(60));
     assertThat(writes).isSorted();
   }
-  // docs: end
 }
