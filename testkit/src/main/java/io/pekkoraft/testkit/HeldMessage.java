@@ -99,7 +99,12 @@ public final class HeldMessage<M extends PeerMessage> {
 
   OrderDelivery.Message inOrder() {
     return new OrderDelivery.Message(
-        envelope, name(envelope), this::release, this::deliverCopy, this::discard);
+        envelope,
+        name(envelope),
+        from() + "->" + to(),
+        this::release,
+        this::deliverCopy,
+        this::discard);
   }
 
   @Override

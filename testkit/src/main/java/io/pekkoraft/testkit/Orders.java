@@ -43,6 +43,15 @@ public final class Orders {
   }
 
   /**
+   * Leaves out the orders in which a message overtakes an earlier one from the same process to the
+   * same actor or member. Use it for code that relies on Pekko's ordering of messages.
+   */
+  public Orders withoutOvertaking() {
+    delivery.forbidOvertaking();
+    return this;
+  }
+
+  /**
    * Adds an action that runs once in each order, at any place among the messages.
    *
    * @param name identifies the action in the steps, and must differ from the other names

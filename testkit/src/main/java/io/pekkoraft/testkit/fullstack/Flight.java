@@ -89,6 +89,15 @@ public final class Flight {
     return content().getClass().getSimpleName() + " " + from.name() + "->" + to.name();
   }
 
+  /** Identifies the sending process and the receiving actor. */
+  String route() {
+    String selected =
+        message instanceof ActorSelectionMessage selection
+            ? selection.elements().mkString("/")
+            : "";
+    return from.name() + "->" + to.name() + " " + parcel.recipient() + selected;
+  }
+
   Parcel parcel() {
     return parcel;
   }

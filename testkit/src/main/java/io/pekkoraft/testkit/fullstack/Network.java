@@ -207,6 +207,7 @@ public final class Network {
                 new OrderDelivery.Message(
                     flight,
                     flight.name(),
+                    flight.route(),
                     () -> deliverHeld(flight),
                     () -> deliverCopy(flight.copy()),
                     () -> drop(flight)))

@@ -2,7 +2,9 @@ package io.pekkoraft.testkit.search;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,9 +32,10 @@ public final class OrderDelivery {
    *
    * @param identity the same object for as long as the message is held
    * @param name the class and the link, as in {@code Heartbeat a->b}
+   * @param route equal for the messages from one process to one recipient
    */
   public record Message(
-      Object identity, String name, Runnable deliver, Runnable copy, Runnable lose) {}
+      Object identity, String name, String route, Runnable deliver, Runnable copy, Runnable lose) {}
 
   private final Choices choices;
   private final Supplier<List<Message>> held;
@@ -47,6 +50,7 @@ public final class OrderDelivery {
   private int call;
   private int limit;
   private boolean begun;
+  private boolean mayOvertake = true;
 
   /**
    * @param held returns the messages that are held now, oldest first
@@ -72,6 +76,10 @@ public final class OrderDelivery {
 
   public void allowCopies() {
     fates.add(COPY);
+  }
+
+  public void forbidOvertaking() {
+    mayOvertake = false;
   }
 
   public void limit(int orders) {
@@ -133,7 +141,7 @@ public final class OrderDelivery {
         }
       }
       List<String> options = new ArrayList<>();
-      for (String name : messages().keySet()) {
+      for (String name : deliverable()) {
         options.add(done.contains(COPY + " " + name) ? DELIVER + " " + name : nextStep.get(name));
       }
       options.addAll(actions.keySet());
@@ -180,8 +188,9 @@ public final class OrderDelivery {
   }
 
   private List<String> possible(String verb) {
+    Collection<String> messages = verb.equals(LOSE) ? messages().keySet() : deliverable();
     return Stream.concat(
-            messages().keySet().stream().map(name -> verb + " " + name), actions.keySet().stream())
+            messages.stream().map(name -> verb + " " + name), actions.keySet().stream())
         .toList();
   }
 
@@ -213,6 +222,20 @@ public final class OrderDelivery {
           names.computeIfAbsent(message.identity(), first -> numbered(message.name())), message);
     }
     return messages;
+  }
+
+  /** Returns the names of the messages that may arrive next. */
+  private List<String> deliverable() {
+    Set<String> routes = new HashSet<>();
+    List<String> next = new ArrayList<>();
+    messages()
+        .forEach(
+            (name, message) -> {
+              if (routes.add(message.route()) || mayOvertake) {
+                next.add(name);
+              }
+            });
+    return next;
   }
 
   private String numbered(String name) {

@@ -149,12 +149,22 @@ class OrdersTest {
           .tell(message);
     }
 
-    @Test
-    void with_replies(ApplicationCluster cluster) {
+    private static Orders twoRequests(ApplicationCluster cluster) {
       cluster.hold(Comparable.class);
       tell(cluster.system("b"), "a", 1);
       tell(cluster.system("b"), "a", 2);
-      cluster.inEveryOrder().run();
+      return cluster.inEveryOrder();
+    }
+
+    @Test
+    void with_replies(ApplicationCluster cluster) {
+      twoRequests(cluster).run();
+      ORDERS.add(received);
+    }
+
+    @Test
+    void without_overtaking(ApplicationCluster cluster) {
+      twoRequests(cluster).withoutOvertaking().run();
       ORDERS.add(received);
     }
   }
@@ -206,6 +216,26 @@ class OrdersTest {
   void a_test_that_cannot_be_searched_fails_with_the_reason(String test, String reason) {
     assertThat(run(Group.class, test, Cluster.class).get(0)).hasMessageContaining(reason);
     assertThat(printed).doesNotContain("passed");
+  }
+
+  @Test
+  void without_overtaking_only_messages_on_different_routes_change_places() {
+    assertThat(run(Application.class, "without_overtaking", ApplicationCluster.class)).isEmpty();
+    assertThat(ORDERS)
+        .containsExactlyInAnyOrder(
+            List.of("a1", "a2", "breply1", "breply2"), List.of("a1", "breply1", "a2", "breply2"));
+  }
+
+  /** Otherwise shrinking could end at an order that the test has ruled out. */
+  @Test
+  void without_overtaking_a_given_step_waits_for_the_earlier_messages() {
+    Cluster cluster = Cluster.of(2);
+    cluster.awaitLeader();
+    cluster.hold(Heartbeat.class);
+    cluster.elapse(250);
+    List<String> steps =
+        cluster.inEveryOrder().withoutOvertaking().run("deliver Heartbeat leader->follower1 #2");
+    assertThat(steps.get(1)).isEqualTo(steps.get(0) + " #2");
   }
 
   @Test
