@@ -143,7 +143,7 @@ final class ClientBreaks {
         g -> g.read().complete(new Outcome.Committed(g.last, new byte[Long.BYTES])));
     breaks.put("a read is never appended", g -> g.read().mayTakeEffect());
     breaks.put(
-        "damaged bytes are not accepted as a message",
+        "bytes that nobody wrote are no message",
         g ->
             new SwarmWorld(g.simulation)
                 .deliverBytes(
@@ -223,7 +223,7 @@ final class ClientBreaks {
 
   private static void results(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
-        "no member reports that its results differ from the others'",
+        "nobody's results differ, so nobody says so",
         g -> g.invariants.observerOf(g.leader).resultsDiffer(g.last, g.follower.id()));
   }
 

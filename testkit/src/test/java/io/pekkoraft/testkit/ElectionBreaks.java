@@ -152,7 +152,7 @@ final class ElectionBreaks {
           handleAndAdvance(g, g.leader, new Envelope(toAnother, reply));
         });
     breaks.put(
-        "a member raises an alarm only if the test allows it",
+        "nobody lies here, so there is no alarm",
         g -> g.invariants.observerOf(g.follower).alarm("broken"));
     breaks.put(
         "a member fails only if its storage does",

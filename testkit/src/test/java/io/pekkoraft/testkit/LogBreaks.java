@@ -315,7 +315,7 @@ final class LogBreaks {
 
   private static void disks(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
-        "a restarted member has exactly what its disk has stored",
+        "recovery is the fold of what is durable",
         g -> {
           g.follower.disk().add(g.batch(g.term + 1, g.follower.id()));
           g.invariants.recovered(g.follower);

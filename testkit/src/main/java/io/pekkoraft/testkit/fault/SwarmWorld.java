@@ -192,7 +192,7 @@ public sealed class SwarmWorld implements World permits RecordedWorld {
       Object read = codec.fromBinary(bytes, codec.manifest(bytes));
       throw simulation
           .invariants()
-          .violation("damaged bytes are not accepted as a message", read.toString());
+          .violation("bytes that nobody wrote are no message", read.toString());
     } catch (MalformedBytesException e) {
       simulation.counters().add(Counters.Kind.MALFORMED_DROPPED);
     }

@@ -137,7 +137,7 @@ final class LogChecks {
         log.lastIndex() == disk.lastIndex()
             && log.lastHash() == disk.lastHash()
             && state.hardState().equals(disk.hardState()),
-        "a restarted member has exactly what its disk has stored",
+        "recovery is the fold of what is durable",
         node,
         () ->
             "recovered "

@@ -210,7 +210,7 @@ public final class ProcessChecks implements NodeObserver {
             || absurdTerm
             || (timeoutMismatch && simulation.options().membersDiffer())
             || simulation.network().copies().isAny(),
-        "a member raises an alarm only if the test allows it",
+        "nobody lies here, so there is no alarm",
         node,
         () -> what);
   }
@@ -242,7 +242,7 @@ public final class ProcessChecks implements NodeObserver {
     simulation.note(node, "another result at " + index + " than on " + other);
     invariants.check(
         simulation.workload().runsApplication(),
-        "no member reports that its results differ from the others'",
+        "nobody's results differ, so nobody says so",
         node,
         () -> index + ", and " + other);
   }

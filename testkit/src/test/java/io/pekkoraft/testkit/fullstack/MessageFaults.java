@@ -133,7 +133,7 @@ final class MessageFaults {
       return;
     }
     if (header == null) {
-      world.violation("damaged bytes are not accepted as a message", message.toString());
+      world.violation("bytes that nobody wrote are no message", message.toString());
     } else if (message instanceof Envelope envelope) {
       deliver(boot, parcel, envelope, header);
     }

@@ -201,7 +201,7 @@ class ScenarioTest {
   void an_invariant_that_is_violated_fails_the_scenario() {
     ScenarioResult result = play("formed", "inject AppendEntries from b to a entries=1");
     assertThat(result.failure())
-        .hasMessageContaining("a member raises an alarm only if the test allows it")
+        .hasMessageContaining("nobody lies here, so there is no alarm")
         .hasNoCause();
     assertThat(String.valueOf(result.failure()).lines()).hasSizeLessThan(20);
   }
