@@ -409,6 +409,6 @@ class ClusterTest {
     busy.elapse(3_000);
     assertThat(busy.choices().story().text())
         .contains("becomes leader", "hold VoteRequest")
-        .hasLineCount(25);
+        .hasLineCount(9); // the heading, these two lines, and the last six requests
   }
 }
