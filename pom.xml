@@ -862,8 +862,6 @@
                 <excludes>
                   <!-- A new element of an annotation breaks nothing if it has a default, but japicmp takes it for an abstract method. -->
                   <exclude>io.pekkoraft.testkit.junit.RaftTest#replicated()</exclude>
-                  <!-- No program can name this record, because the interface around it is package-private. -->
-                  <exclude>io.pekkoraft.testkit.junit.SeededKit$Started</exclude>
                 </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->

@@ -5,6 +5,7 @@ import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.search.Choices;
+import java.util.function.UnaryOperator;
 
 /** The common interface of both test kits, for the JUnit extensions. */
 interface SeededKit {
@@ -21,11 +22,17 @@ interface SeededKit {
   Started start(String replay);
 
   /**
-   * A started cluster.
+   * A started cluster. The record is implicitly public, so its components stay as released.
    *
    * @param check checks the invariants at the end of the test
    */
-  record Started(Object cluster, Runnable check, Choices choices, Runnable close) {}
+  record Started(Object cluster, Runnable check, UnaryOperator<String> report, Runnable close) {
+    Choices choices() {
+      return cluster instanceof Cluster group
+          ? group.choices()
+          : ((ApplicationCluster) cluster).choices();
+    }
+  }
 
   /** Adapts a {@link RaftTestKit}, whose clusters need no closing. */
   record OfRaft(RaftTestKit kit) implements SeededKit {
@@ -43,7 +50,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       Cluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, () -> {}, cluster.choices(), () -> {});
+      return new Started(cluster, () -> {}, cluster::report, () -> {});
     }
   }
 
@@ -63,7 +70,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       ApplicationCluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, cluster::check, cluster.choices(), cluster::close);
+      return new Started(cluster, cluster::check, cluster::report, cluster::close);
     }
   }
 }
