@@ -129,15 +129,16 @@ public final class ClusterBenchmark {
         describeMachine();
         new Tenfold(options).run();
       }
-      case JGROUPS -> {
+      case JGROUPS, POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
-        new CoreComparison(options).run();
-      }
-      case POSTGRESQL, POSTGRESQL_UNSHARDED -> {
-        describeMachine();
+        OUT.println(options.delays().describe());
         startsProcesses = true;
         try {
-          new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
+          if (what == Options.Large.JGROUPS) {
+            new CoreComparison(options).run();
+          } else {
+            new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
+          }
         } finally {
           startsProcesses = false;
         }

@@ -33,16 +33,9 @@ class ClusterBenchmarkIT {
   }
 
   @Test
-  void the_core_is_compared_with_jgroups_raft() {
-    assertThat(run("--jgroups", 1, "--seconds", 1, "--outstanding", 8))
-        .contains("| jgroups-raft |")
-        .containsPattern(COMPARED);
-  }
-
-  @Test
   void the_journal_is_compared_with_postgresql_twice() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
-    assertThat(run("--postgresql", 1, "--seconds", 1, "--outstanding", 8))
+    assertThat(run("--postgresql", 1, "--seconds", 1, "--outstanding", 8, "--round-trip-ms", 10))
         .contains("| PostgreSQL |")
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
@@ -54,6 +47,28 @@ class ClusterBenchmarkIT {
     assertThat(run("--postgresql-unsharded", 2, "--seconds", 1, "--outstanding", 8))
         .contains("Entities in one process, which does not lead, after 1 s", "medians of 6 turns")
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
+  }
+
+  /** The run fails if either side writes faster than the delays allow. */
+  @Test
+  void the_core_is_compared_with_jgroups_raft_under_emulated_delays() {
+    assertThat(
+            run(
+                "--jgroups",
+                1,
+                "--seconds",
+                1,
+                "--outstanding",
+                8,
+                "--flush-ms",
+                20,
+                "--round-trip-ms",
+                20))
+        .contains(
+            "Flushes of 20.0 ms and round trips of 20.0 ms are emulated.",
+            "| 256 | 8 | 100 % |",
+            "| jgroups-raft |")
+        .containsPattern(COMPARED);
   }
 
   @Test

@@ -69,7 +69,7 @@ final class EntityNode {
               }
               return enough;
             });
-    return writers::run;
+    return new LoadProcess.Target(writers::run, this::leads);
   }
 
   private int regions(ClusterSharding sharding) {
@@ -94,10 +94,19 @@ final class EntityNode {
       writers.start(id);
     }
     Waiting.await("all entities have started").until(() -> writers.started().size() == wanted);
-    return load -> {
-      members.forEach(EntityNode::follow);
-      return writers.run(load);
-    };
+    return new LoadProcess.Target(
+        load -> {
+          members.forEach(EntityNode::follow);
+          return writers.run(load);
+        },
+        this::leads);
+  }
+
+  private boolean leads() {
+    return membersOfTheJournal().stream()
+        .anyMatch(
+            member ->
+                member.status().toCompletableFuture().join().role() == RaftStatus.Role.LEADER);
   }
 
   private List<RaftMember> membersOfTheJournal() {

@@ -22,15 +22,12 @@ final class JournalComparison {
   /** Each run is measured a second time, after this many additional warm-up periods. */
   private static final int FURTHER_WARM_UPS = 2;
 
-  /** A single sharded entity has one turn on each node. More turns would warm the JVMs up. */
-  private static final int TURNS = 3;
-
   private static final String SCHEMA = "/schema/postgres/postgres-create-schema.sql";
 
   /** The turns of all runs of one system. */
   private record Stages(Turns early, Turns warm) {
-    Stages(int seconds) {
-      this(new Turns(seconds), new Turns(seconds));
+    Stages(int seconds, Delays delays) {
+      this(new Turns(seconds, delays), new Turns(seconds, delays));
     }
   }
 
@@ -49,8 +46,8 @@ final class JournalComparison {
   }
 
   void run() throws IOException {
-    Stages ours = new Stages(options.turnSeconds());
-    Stages theirs = new Stages(options.turnSeconds());
+    Stages ours = new Stages(options.turnSeconds(), options.delays());
+    Stages theirs = new Stages(options.turnSeconds(), options.delays());
     for (int run = 1; run <= options.size(); run++) {
       runOnRaft(ours);
       runOnPostgresql(theirs);
@@ -71,17 +68,24 @@ final class JournalComparison {
 
   private void runOnRaft(Stages stages) throws IOException {
     List<Integer> ports = Member.freePorts();
-    measure(ports, index -> onRaft(index, ports), List.of(), stages);
+    measure(
+        ports,
+        index -> onRaft(index, ports),
+        options.delays().install(directory),
+        List.of(),
+        stages);
     emptyDirectory();
   }
 
   private void runOnPostgresql(Stages stages) throws IOException {
-    try (Postgresql database = new Postgresql(directory)) {
+    List<String> wrapper = options.delays().install(directory);
+    try (Postgresql database = new Postgresql(directory, wrapper, "127.0.0.1")) {
       prepare(database);
       List<Integer> ports = Member.freePorts();
       measure(
           sharded ? ports : ports.subList(0, 1),
           index -> onJdbc(database.port()),
+          wrapper,
           database.servers(),
           stages);
     }
@@ -92,6 +96,7 @@ final class JournalComparison {
   private void measure(
       List<Integer> ports,
       IntFunction<String> journal,
+      List<String> wrapper,
       List<ProcessHandle> servers,
       Stages stages) {
     LoadProcess.Kind kind =
@@ -101,17 +106,11 @@ final class JournalComparison {
             .mapToObj(index -> ofNode(index, ports) + journal.apply(index))
             .toList();
     try (LoadProcesses nodes =
-        new LoadProcesses(kind, options.heap(), directory, settings, servers)) {
-      takeTurns(nodes, options.warmUpSeconds(), stages.early());
-      takeTurns(nodes, FURTHER_WARM_UPS * options.warmUpSeconds(), stages.warm());
-    }
-  }
-
-  private void takeTurns(Contender nodes, int warmUpSeconds, Turns turns) {
-    nodes.warmUp(options.givenRows(), warmUpSeconds);
-    // The rows take turns, so that all are measured at the same stage of the warm-up.
-    for (int turn = 0; turn < TURNS; turn++) {
-      options.givenRows().forEach(row -> turns.take(nodes, row));
+        new LoadProcesses(kind, options.heap(), directory, wrapper, settings, servers)) {
+      stages.early().takeAfter(options.warmUpSeconds(), nodes, options.givenRows());
+      stages
+          .warm()
+          .takeAfter(FURTHER_WARM_UPS * options.warmUpSeconds(), nodes, options.givenRows());
     }
   }
 

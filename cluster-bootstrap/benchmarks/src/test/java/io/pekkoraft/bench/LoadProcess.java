@@ -1,14 +1,19 @@
 package io.pekkoraft.bench;
 
+import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
- * A process of a {@link Contender}. It answers {@code ready} and {@code load} in the manner of
- * {@link MemberProcess}, and exits when its standard input closes.
+ * A process of a {@link Contender}. It answers requests in the manner of {@link MemberProcess}, and
+ * exits when its standard input closes.
  */
 final class LoadProcess {
   /** The system that the process runs. */
@@ -20,10 +25,20 @@ final class LoadProcess {
     LOCAL_ENTITIES
   }
 
-  /** The system under test. */
-  interface Target {
+  /** Puts a load on the system under test. */
+  interface Driver {
     LoadResult run(Load load) throws InterruptedException;
   }
+
+  /**
+   * The system under test.
+   *
+   * @param leads tells whether this process has the leader
+   */
+  record Target(Driver driver, BooleanSupplier leads) {}
+
+  /** The bytes that each thread has allocated, including the threads that have ended. */
+  private static final Map<Long, Long> ALLOCATED = new HashMap<>();
 
   private LoadProcess() {}
 
@@ -45,8 +60,8 @@ final class LoadProcess {
 
   private static Target start(Kind kind, Path directory, String settings) throws Exception {
     return switch (kind) {
-      case RAFT_GROUP -> new OneProcess(directory, settings)::run;
-      case JGROUPS_GROUP -> new JGroupsRaft(directory)::run;
+      case RAFT_GROUP -> new Target(new OneProcess(directory, settings)::run, () -> true);
+      case JGROUPS_GROUP -> new Target(new JGroupsRaft(directory)::run, () -> true);
       case SHARDED_ENTITIES -> new EntityNode(settings).startSharded();
       case LOCAL_ENTITIES -> new EntityNode(settings).startLocal();
     };
@@ -59,7 +74,20 @@ final class LoadProcess {
       String[] request = line.split(" ", 2);
       MemberProcess.answer(
           request[0],
-          request[0].equals("load") ? target.run(Load.parse(request[1])).toLine() : "yes");
+          switch (request[0]) {
+            case "load" -> target.driver().run(Load.parse(request[1])).toLine();
+            case "leads" -> String.valueOf(target.leads().getAsBoolean());
+            case "allocated" -> String.valueOf(allocatedBytes());
+            default -> "yes";
+          });
     }
+  }
+
+  private static long allocatedBytes() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    for (long id : threads.getAllThreadIds()) {
+      ALLOCATED.merge(id, threads.getThreadAllocatedBytes(id), Math::max);
+    }
+    return ALLOCATED.values().stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -13,6 +13,8 @@ final class LoadProcesses implements Contender, AutoCloseable {
   private final List<MemberHandle> processes = new ArrayList<>();
   private final List<ProcessHandle> servers;
   private final int writing;
+  private final ThreadCounters threads = new ThreadCounters();
+  private long writesAtLeader;
 
   /** Counts the loads of each size, so that a load with one writer rotates among the processes. */
   private final Map<Integer, Integer> loads = new HashMap<>();
@@ -20,19 +22,24 @@ final class LoadProcesses implements Contender, AutoCloseable {
   /**
    * Starts a process for each element of {@code settings}, and waits until all are ready.
    *
+   * @param wrapper a prefix for the command of each process
    * @param servers other processes whose processor time counts, with their descendants
    */
   LoadProcesses(
       LoadProcess.Kind kind,
       String heap,
       Path directory,
+      List<String> wrapper,
       List<String> settings,
       List<ProcessHandle> servers) {
     this.servers = servers;
     this.writing = kind == LoadProcess.Kind.LOCAL_ENTITIES ? 1 : settings.size();
     for (String each : settings) {
       processes.add(
-          new MemberHandle(MemberHandle.java(LoadProcess.class, heap).with(kind, directory, each)));
+          new MemberHandle(
+              MemberHandle.java(LoadProcess.class, heap)
+                  .with(kind, directory, each)
+                  .under(wrapper)));
     }
     processes.forEach(process -> process.ask("ready").join());
   }
@@ -40,26 +47,43 @@ final class LoadProcesses implements Contender, AutoCloseable {
   @Override
   public LoadResult run(Load load) {
     int rotation = loads.merge(load.outstanding(), 1, Integer::sum);
-    List<CompletableFuture<String>> results = new ArrayList<>();
+    Map<MemberHandle, CompletableFuture<LoadResult>> results = new HashMap<>();
     for (int i = 0; i < writing; i++) {
       int share = (load.outstanding() + (i + rotation) % writing) / writing;
       if (share > 0) {
         Load part = Load.forMillis(share, load.payloadBytes(), load.millis());
-        results.add(processes.get(i).ask("load " + part.toLine()));
+        MemberHandle process = processes.get(i);
+        results.put(process, process.ask("load " + part.toLine()).thenApply(LoadResult::parse));
       }
     }
-    return results.stream()
-        .map(result -> LoadResult.parse(result.join()))
+    results.forEach(
+        (process, result) -> {
+          long writes = result.join().writes();
+          if (Boolean.parseBoolean(process.ask("leads").join())) {
+            writesAtLeader += writes;
+          }
+        });
+    return results.values().stream()
+        .map(CompletableFuture::join)
         .reduce(LoadResult::beside)
         .orElseThrow();
   }
 
   @Override
-  public long cpuNanos() {
-    return Stream.concat(processes.stream().map(MemberHandle::handle), servers.stream())
-        .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
-        .mapToLong(OtherWork::cpuNanos)
-        .sum();
+  public Totals totals() {
+    List<ProcessHandle> all =
+        Stream.concat(processes.stream().map(MemberHandle::handle), servers.stream())
+            .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+            .toList();
+    all.forEach(threads::update);
+    return new Totals(
+        all.stream().mapToLong(OtherWork::cpuNanos).sum(),
+        threads.jitNanos(),
+        threads.waits(),
+        processes.stream()
+            .mapToLong(process -> Long.parseLong(process.ask("allocated").join()))
+            .sum(),
+        writesAtLeader);
   }
 
   @Override

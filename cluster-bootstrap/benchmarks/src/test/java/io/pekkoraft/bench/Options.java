@@ -44,6 +44,8 @@ final class Options {
   private int writes;
   private Load.Kind kindOfWrites = Load.Kind.WRITES;
   private int typedRounds;
+  private double flushMillis;
+  private double roundTripMillis;
   private Path directory = Path.of("target", "cluster-benchmark");
   private final List<String> settings = new ArrayList<>();
 
@@ -60,12 +62,18 @@ final class Options {
   static Options parse(String[] arguments) {
     List<String> rest = new ArrayList<>(List.of(arguments));
     Options options = new Options(rest.remove("--long"));
-    if (Stream.of("--jgroups", "--postgresql", "--postgresql-unsharded").anyMatch(rest::contains)) {
+    boolean compares =
+        Stream.of("--jgroups", "--postgresql", "--postgresql-unsharded").anyMatch(rest::contains);
+    if (compares) {
       options.seconds = 2;
       options.warmUpSeconds = 40;
     }
     for (int i = 0; i < rest.size(); i += 2) {
       options.set(rest.get(i), i + 1 < rest.size() ? rest.get(i + 1) : "");
+    }
+    if (!compares && !options.delays().equals(Delays.NONE)) {
+      throw new IllegalArgumentException(
+          "--flush-ms and --round-trip-ms need --jgroups, --postgresql or --postgresql-unsharded");
     }
     return options;
   }
@@ -108,6 +116,8 @@ final class Options {
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--postgresql-unsharded" ->
           measure(Large.POSTGRESQL_UNSHARDED, number(name, value, 1, 1000));
+      case "--flush-ms" -> flushMillis = millis(name, value);
+      case "--round-trip-ms" -> roundTripMillis = millis(name, value);
       case "--other-disk" -> otherDisk = Path.of(given(name, value));
       case "--directory" -> directory = Path.of(given(name, value));
       case "--set" -> settings.add(given(name, value));
@@ -138,6 +148,14 @@ final class Options {
     }
     throw new IllegalArgumentException(
         "%s takes numbers from %d to %d, not %s".formatted(name, least, most, value));
+  }
+
+  private static double millis(String name, String value) {
+    if (!given(name, value).matches("[0-9]{1,2}(\\.[0-9]+)?")) {
+      throw new IllegalArgumentException(
+          name + " takes a number below 100, such as 2 or 0.3, not " + value);
+    }
+    return Double.parseDouble(value);
   }
 
   private static int processes(String value) {
@@ -199,6 +217,10 @@ final class Options {
 
   int processes() {
     return processes;
+  }
+
+  Delays delays() {
+    return new Delays(flushMillis, roundTripMillis);
   }
 
   String heap() {

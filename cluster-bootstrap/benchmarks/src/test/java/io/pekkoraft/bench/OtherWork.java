@@ -53,12 +53,22 @@ public final class OtherWork {
         : process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
+  /** Returns the processor time of the thread with this directory in {@code /proc}. */
+  static long threadCpuNanos(Path thread) throws IOException {
+    return ticksIn(thread, 2) * NANOS_PER_TICK;
+  }
+
+  /** Sums the first {@code count} of the fields 14 to 17: utime, stime, cutime and cstime. */
+  private static long ticksIn(Path directory, int count) throws IOException {
+    String stat = Files.readString(directory.resolve("stat"));
+    // Field 2, the name, may contain spaces.
+    return Arrays.stream(numbers(stat.substring(stat.lastIndexOf(')') + 4), 10, 10 + count)).sum();
+  }
+
   /** Returns the CPU ticks of a process, including its terminated children. */
   private static long ticksOf(long pid) {
     try {
-      String stat = Files.readString(PROC.resolve(pid + "/stat"));
-      // Fields 14 to 17: utime, stime, cutime, cstime. Field 2, the name, may contain spaces.
-      return Arrays.stream(numbers(stat.substring(stat.lastIndexOf(')') + 4), 10, 14)).sum();
+      return ticksIn(PROC.resolve(Long.toString(pid)), 4);
     } catch (IOException endedMeanwhile) {
       return 0;
     }

@@ -1,5 +1,6 @@
 package io.pekkoraft.bench;
 
+import io.pekkoraft.bench.Contender.Totals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -12,35 +13,80 @@ import java.util.function.ToDoubleFunction;
 
 /** The measurements of one system in a comparison: some turns for each row of the table. */
 final class Turns {
-  private record Turn(double rate, double p99Millis, double cpuMicros) {}
+  /** A single sharded entity has one turn on each node. More turns would warm the JVMs up. */
+  private static final int TURNS_IN_A_RUN = 3;
+
+  private record Turn(LoadResult result, Totals before, Totals after) {
+    double rate() {
+      return result.writesPerSecond();
+    }
+
+    double p99Millis() {
+      return result.p99Millis();
+    }
+
+    double cpuMicros() {
+      return perWrite(Totals::cpuNanos) / 1e3;
+    }
+
+    double jitPercent() {
+      return 100 * perWrite(Totals::jitNanos) / perWrite(Totals::cpuNanos);
+    }
+
+    double waits() {
+      return perWrite(Totals::waits);
+    }
+
+    double heapKilobytes() {
+      return perWrite(Totals::allocatedBytes) / 1e3;
+    }
+
+    double percentAtLeader() {
+      return 100 * perWrite(Totals::writesAtLeader);
+    }
+
+    private double perWrite(ToDoubleFunction<Totals> counter) {
+      return (counter.applyAsDouble(after) - counter.applyAsDouble(before)) / result.writes();
+    }
+  }
 
   private final int seconds;
+  private final Delays delays;
   private final Map<Load, List<Turn>> rows = new LinkedHashMap<>();
 
   /**
    * @param seconds the length of a turn
    */
-  Turns(int seconds) {
+  Turns(int seconds, Delays delays) {
     this.seconds = seconds;
+    this.delays = delays;
+  }
+
+  /** Warms up, and then lets the rows alternate, so that all are measured at the same stage. */
+  void takeAfter(int warmUpSeconds, Contender contender, List<Load> loads) {
+    contender.warmUp(loads, warmUpSeconds);
+    for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {
+      loads.forEach(row -> take(contender, row));
+    }
   }
 
   /** Measures one more turn of a row. */
   void take(Contender contender, Load row) {
-    long before = contender.cpuNanos();
+    Totals before = contender.totals();
     LoadResult result = contender.run(row.lasting(TimeUnit.SECONDS.toMillis(seconds)));
     if (result.failures() > 0 || result.writes() == 0) {
       throw new IllegalStateException(
           "%d writes failed and %d were confirmed, so the turn cannot be compared. Repeat the run on an idle machine"
               .formatted(result.failures(), result.writes()));
     }
-    double cpuMicros = (contender.cpuNanos() - before) / 1e3 / result.writes();
+    delays.check(result);
     rows.computeIfAbsent(row, any -> new ArrayList<>())
-        .add(new Turn(result.writesPerSecond(), result.p99Millis(), cpuMicros));
+        .add(new Turn(result, before, contender.totals()));
   }
 
   /**
-   * Returns a caption and a table of medians. Each turn is compared with the same turn of the other
-   * system, and the table has the median of those ratios.
+   * Returns a caption and two tables of medians. Each turn is compared with the same turn of the
+   * other system, and the first table has the median of those ratios.
    */
   String beside(String other, Turns theirs) {
     StringBuilder table = new StringBuilder();
@@ -53,7 +99,28 @@ final class Turns {
     table.append("|---:".repeat(9)).append("|\n");
     rows.forEach(
         (row, our) -> table.append(line(row, our, Objects.requireNonNull(theirs.rows.get(row)))));
+    table.append(
+        "\n| bytes | outstanding | writes at the leader | JIT's share of CPU | %1$s | waits/write | %1$s | heap KB/write | %1$s |\n"
+            .formatted(other));
+    table.append("|---:".repeat(9)).append("|\n");
+    rows.forEach(
+        (row, our) -> table.append(causes(row, our, Objects.requireNonNull(theirs.rows.get(row)))));
     return table.toString();
+  }
+
+  private static String causes(Load load, List<Turn> our, List<Turn> their) {
+    return String.format(
+        Locale.ROOT,
+        "| %,d | %,d | %.0f %% | %.0f %% | %.0f %% | %.1f | %.1f | %.1f | %.1f |\n",
+        load.payloadBytes(),
+        load.outstanding(),
+        median(our, Turn::percentAtLeader),
+        median(our, Turn::jitPercent),
+        median(their, Turn::jitPercent),
+        median(our, Turn::waits),
+        median(their, Turn::waits),
+        median(our, Turn::heapKilobytes),
+        median(their, Turn::heapKilobytes));
   }
 
   private static String line(Load load, List<Turn> our, List<Turn> their) {

@@ -27,8 +27,9 @@ class TurnsTest {
     }
 
     @Override
-    public long cpuNanos() {
-      return TimeUnit.SECONDS.toNanos(turn);
+    public Totals totals() {
+      long cpu = TimeUnit.SECONDS.toNanos(turn);
+      return new Totals(cpu, cpu / 4, 1_000L * turn, 2_000_000L * turn, 100L * turn);
     }
   }
 
@@ -43,13 +44,26 @@ class TurnsTest {
   @Test
   void a_turn_with_failed_writes_gives_no_figure() {
     assertThatIllegalStateException()
-        .isThrownBy(() -> new Turns(1).take(new Scripted(3, List.of(100)), ROW))
+        .isThrownBy(() -> new Turns(1, Delays.NONE).take(new Scripted(3, List.of(100)), ROW))
         .withMessageStartingWith("3 writes failed");
+  }
+
+  @Test
+  void the_counters_of_a_turn_are_divided_by_its_writes() {
+    assertThat(turnsOf(200, 200).beside("other", turnsOf(100, 100)))
+        .endsWith("| 256 | 64 | 50 % | 25 % | 25 % | 5.0 | 10.0 | 10.0 | 20.0 |\n");
+  }
+
+  @Test
+  void a_turn_that_is_faster_than_its_delays_gives_no_figure() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> new Turns(1, new Delays(1, 0.3)).take(new Scripted(0, List.of(100)), ROW))
+        .withMessageContaining("the delays are not in force");
   }
 
   private static Turns turnsOf(Integer... writes) {
     Contender contender = new Scripted(0, List.of(writes));
-    Turns turns = new Turns(1);
+    Turns turns = new Turns(1, Delays.NONE);
     for (int i = 0; i < writes.length; i++) {
       turns.take(contender, ROW);
     }

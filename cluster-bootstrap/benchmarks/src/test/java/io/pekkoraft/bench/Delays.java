@@ -1,0 +1,51 @@
+package io.pekkoraft.bench;
+
+import io.pekkoraft.testing.Program;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/** The emulated times of a flush and of a round trip, which {@code delays.c} imposes. */
+record Delays(double flushMillis, double roundTripMillis) {
+  static final Delays NONE = new Delays(0, 0);
+
+  /** Compiles the library into a directory, and returns the prefix that runs a command with it. */
+  List<String> install(Path directory) throws IOException {
+    if (equals(NONE)) {
+      return List.of();
+    }
+    Path source = directory.resolve("delays.c");
+    Path library = directory.resolve("delays.so");
+    try (InputStream text = Objects.requireNonNull(Delays.class.getResourceAsStream("delays.c"))) {
+      Files.copy(text, source);
+    }
+    try {
+      Program.of("gcc", "-O2", "-Wall", "-shared", "-fPIC", "-pthread", "-o", library, source)
+          .with("-DFLUSH_NANOS=" + Math.round(flushMillis * 1e6))
+          .with("-DONE_WAY_NANOS=" + Math.round(roundTripMillis * 1e6 / 2))
+          .output();
+    } catch (RuntimeException | AssertionError e) {
+      throw new IllegalStateException("delays need Linux with gcc and glibc's headers: " + e, e);
+    }
+    return List.of("env", "LD_PRELOAD=" + library);
+  }
+
+  /** Refuses a result that is too fast, because Linux only warns if it cannot load the library. */
+  void check(LoadResult result) {
+    if (result.p50Millis() < flushMillis + roundTripMillis) {
+      throw new IllegalStateException(
+          "a write took less than one flush and one round trip, so the delays are not in force."
+              + " Choose a --directory without spaces in its path, from which programs may run");
+    }
+  }
+
+  String describe() {
+    return equals(NONE)
+        ? "No delays are emulated."
+        : "Flushes of %s ms and round trips of %s ms are emulated."
+            .formatted(flushMillis, roundTripMillis);
+  }
+}
