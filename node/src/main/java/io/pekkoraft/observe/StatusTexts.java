@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Formats parts of a member's status as text for operators. */
 public final class StatusTexts {
@@ -19,17 +20,37 @@ public final class StatusTexts {
             : String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
   }
 
-  /** Returns one line about the replication progress of each other member. */
+  /**
+   * Returns one line about the replication progress of each other member, and one about a version
+   * that is held back.
+   */
   public static List<String> members(RaftStatus status) {
-    return status.progress().stream()
-        .filter(progress -> !progress.member().equals(status.node()))
-        .map(
-            progress ->
-                progress.member()
-                    + " "
-                    + describeProgress(progress, status.lag(progress.member()).isPresent())
-                    + heldBackVersion(status, progress))
-        .toList();
+    Stream<String> others =
+        status.progress().stream()
+            .filter(progress -> !progress.member().equals(status.node()))
+            .map(
+                progress ->
+                    progress.member()
+                        + " "
+                        + describeProgress(progress, status.lag(progress.member()).isPresent())
+                        + heldBackVersion(status, progress));
+    return Stream.concat(others, unusedVersion(status)).toList();
+  }
+
+  private static Stream<String> unusedVersion(RaftStatus status) {
+    int next = Math.max(1, status.version()) + 1;
+    boolean allSupportIt =
+        !status.progress().isEmpty()
+            && status.progress().stream()
+                .filter(member -> !status.configuration().isWitness(member.member()))
+                .allMatch(member -> member.answers() && member.version() >= next);
+    return allSupportIt && status.stopped() == null
+        ? Stream.of(
+            "all members support version "
+                + next
+                + " of the state machine, but it is not in force yet. If this lasts, check whether"
+                + " pekko-raft.without-features holds it back")
+        : Stream.empty();
   }
 
   /** Returns a note if this member blocks the next state machine version, or an empty string. */

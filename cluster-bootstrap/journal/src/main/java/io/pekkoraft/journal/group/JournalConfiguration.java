@@ -7,6 +7,7 @@ import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.journal.client.JournalClientSettings;
+import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.store.RocksStore;
 import io.pekkoraft.journal.store.SharedCache;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param client the settings of each partition's client
  * @param storageProvider the class that opens the data directory
  * @param placement null if every member stores every partition
+ * @param allowedVersion the newest version of the state machine that a leader here may activate
  */
 public record JournalConfiguration(
     Partitioning partitioning,
@@ -28,7 +30,8 @@ public record JournalConfiguration(
     RocksStore.Settings store,
     Duration commitEvery,
     String storageProvider,
-    @Nullable PlacementSettings placement) {
+    @Nullable PlacementSettings placement,
+    int allowedVersion) {
   public static final String ENABLED = "pekko-raft.journal.enabled";
 
   private static final String ROOT = "pekko-raft.journal.";
@@ -85,7 +88,14 @@ public record JournalConfiguration(
             partitions),
         duration(all, "store.commit-every"),
         all.getString("pekko-raft.node.storage-provider"),
-        Development.isOn(all) ? null : PlacementSettings.of(all, node, group));
+        Development.isOn(all) ? null : PlacementSettings.of(all, node, group),
+        allowedVersion(all));
+  }
+
+  /** The hold has no setting of its own, because an older release would refuse an unknown key. */
+  private static int allowedVersion(Config all) {
+    boolean isHeld = all.getStringList("pekko-raft.without-features").contains("journal-2");
+    return isHeld ? 1 : JournalMachine.NEWEST_VERSION;
   }
 
   private static long bytes(Config all, String key, int shares) {

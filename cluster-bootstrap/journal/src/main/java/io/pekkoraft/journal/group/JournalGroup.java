@@ -71,8 +71,8 @@ public final class JournalGroup implements SystemService {
             ? EarlierJournal.backup(here.system().settings().config(), journal)
             : "";
     PlacementSettings placing = settings.placement();
-    PlacementMachine table = new PlacementMachine();
-    IntSupplier allowedVersion = placing == null ? table::newestVersion : table::version;
+    PlacementMachine table = new PlacementMachine(settings.allowedVersion());
+    IntSupplier allowedVersion = placing == null ? settings::allowedVersion : table::version;
     this.partitions =
         settings.partitioning().groups().stream()
             .map(name -> new JournalPartition(context, settings, name, backup, allowedVersion))

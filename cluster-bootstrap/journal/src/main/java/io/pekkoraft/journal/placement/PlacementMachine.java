@@ -19,8 +19,13 @@ import java.util.Arrays;
  * can never move to a node that does not support its version.
  */
 public final class PlacementMachine implements SystemMachine {
+  private final int allowedVersion;
   private byte[] table = TableFormat.encode(PlacementTable.EMPTY);
   private volatile int version = 1;
+
+  public PlacementMachine(int allowedVersion) {
+    this.allowedVersion = allowedVersion;
+  }
 
   static byte[] replace(PlacementTable expected, PlacementTable next) {
     byte[] before = TableFormat.encode(expected);
@@ -36,6 +41,11 @@ public final class PlacementMachine implements SystemMachine {
   @Override
   public int newestVersion() {
     return JournalMachine.NEWEST_VERSION;
+  }
+
+  @Override
+  public int allowedVersion() {
+    return allowedVersion;
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.placement.PlacementMachine;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -43,11 +44,16 @@ class AbsentGroupsInSetsTest {
         .forEach(
             id ->
                 cluster.on(
-                    id, system -> PekkoRaft.get(system).start("table", new PlacementMachine())));
+                    id,
+                    system ->
+                        PekkoRaft.get(system)
+                            .start("table", new PlacementMachine(JournalMachine.NEWEST_VERSION))));
   }
 
   private static RaftMember startTableOn(ApplicationCluster cluster, String id) {
-    var setup = RaftGroupSetup.of("table", new PlacementMachine()).formedOn(id);
+    var setup =
+        RaftGroupSetup.of("table", new PlacementMachine(JournalMachine.NEWEST_VERSION))
+            .formedOn(id);
     RaftMember member = cluster.on(id, system -> PekkoRaft.get(system).start(setup));
     cluster.await("a leader of table", LIMIT, () -> member.leadership() != null);
     return member;

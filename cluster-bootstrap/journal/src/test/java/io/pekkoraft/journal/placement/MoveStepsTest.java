@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.placement.PlacementTable.Progress;
 import io.pekkoraft.journal.placement.PlacementTable.Replicas;
 import io.pekkoraft.journal.placement.PlacementTable.StorageNode;
@@ -229,7 +230,7 @@ class MoveStepsTest {
 
   @Test
   void the_table_is_replaced_only_by_a_valid_command_that_expects_the_current_table() {
-    PlacementMachine machine = new PlacementMachine();
+    PlacementMachine machine = new PlacementMachine(JournalMachine.NEWEST_VERSION);
     PlacementTable moving = TABLE.withMove(new Move("p", null, D)).withProgress(new Progress(1, 2));
     byte[] valid = PlacementMachine.replace(TABLE, moving);
     assertThat(machine.apply(1, PlacementMachine.replace(PlacementTable.EMPTY, TABLE)))

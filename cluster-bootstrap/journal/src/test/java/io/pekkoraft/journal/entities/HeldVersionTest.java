@@ -1,0 +1,49 @@
+package io.pekkoraft.journal.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+class HeldVersionTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"all", "3"})
+  void the_journal_keeps_version_1_until_the_setting_is_removed(String replicas) {
+    var kit =
+        SimulatedEntities.KIT.config(
+            "pekko-raft { without-features = [journal-2], journal.replicas = " + replicas + " }");
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("a", "1").append("one"));
+      Explanation held = whyAtLeader(entities);
+      assertThat(held.status().version()).isEqualTo(1);
+      assertThat(held.members()).anyMatch(line -> line.contains("without-features"));
+
+      // Member c keeps the setting, and still has to apply version 2.
+      for (String id : cluster.names()) {
+        cluster.crash(id);
+      }
+      for (String id : cluster.others("c")) {
+        cluster.configure(id, "pekko-raft.without-features = []");
+        cluster.start(id);
+      }
+      cluster.elapse(Duration.ofSeconds(5));
+      cluster.start("c");
+
+      Explanation released = whyAtLeader(entities);
+      assertThat(released.members()).noneMatch(line -> line.contains("without-features"));
+      assertThat(entities.await(entities.member("c").status()).version()).isEqualTo(2);
+      assertThat(entities.await(entities.diary("c", "1").append(" two"))).isEqualTo("one two");
+    }
+  }
+
+  private static Explanation whyAtLeader(SimulatedEntities entities) {
+    entities.cluster().elapse(Duration.ofSeconds(3));
+    return entities.await(entities.member(entities.leader()).why());
+  }
+}
