@@ -10,7 +10,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -92,7 +91,7 @@ public final class SessionTable {
     final long id;
 
     final long timeToLiveNanos;
-    final NavigableMap<Long, Answer> answers = new TreeMap<>();
+    final NumberedAnswers<Answer> answers = new NumberedAnswers<>();
     long endNanos;
     long unanswered = 1;
     long bytes;
@@ -105,7 +104,7 @@ public final class SessionTable {
     }
 
     long resultBytes() {
-      return answers.values().stream().mapToLong(Answer::resultBytes).sum();
+      return bytes - SESSION_BYTES - answers.size() * ANSWER_BYTES;
     }
   }
 
@@ -240,15 +239,25 @@ public final class SessionTable {
       end(session, calls);
       return done(index);
     }
-    byEnd.remove(session);
-    session.endNanos = logTimeNanos + session.timeToLiveNanos;
-    byEnd.add(session);
+    renew(session, logTimeNanos + session.timeToLiveNanos);
     if (request instanceof SessionRequest.Command command) {
       confirm(session, command.unanswered());
       return answer(index, session, command, reserve, varying, calls);
     }
     confirm(session, ((SessionRequest.KeepAlive) request).unanswered());
     return done(index);
+  }
+
+  /** Commands of one session tend to follow each other, so it usually keeps its place. */
+  private void renew(Session session, long endNanos) {
+    Session next = byEnd.last() == session ? null : byEnd.higher(session);
+    if (session.endNanos <= endNanos && (next == null || endNanos < next.endNanos)) {
+      session.endNanos = endNanos;
+    } else {
+      byEnd.remove(session);
+      session.endNanos = endNanos;
+      byEnd.add(session);
+    }
   }
 
   private static Outcome done(long index) {
@@ -321,8 +330,8 @@ public final class SessionTable {
   private void confirm(Session session, long unanswered) {
     if (unanswered > session.unanswered) {
       session.unanswered = unanswered;
-      while (!session.answers.isEmpty() && session.answers.firstKey() < unanswered) {
-        count(session, session.answers.pollFirstEntry().getValue(), -1);
+      while (session.answers.size() > 0 && session.answers.numberAt(0) < unanswered) {
+        count(session, session.answers.removeFirst(), -1);
       }
     }
   }
@@ -417,9 +426,9 @@ public final class SessionTable {
       out.writeLong(session.endNanos);
       out.writeLong(session.unanswered);
       out.writeInt(session.answers.size());
-      for (Map.Entry<Long, Answer> numbered : session.answers.entrySet()) {
-        Answer answer = numbered.getValue();
-        out.writeLong(numbered.getKey());
+      for (int i = 0; i < session.answers.size(); i++) {
+        Answer answer = session.answers.answerAt(i);
+        out.writeLong(session.answers.numberAt(i));
         out.writeLong(answer.index());
         out.writeInt(answer.result() == null ? -1 : answer.result().length);
         out.write(answer.result() == null ? NOTHING : answer.result());
@@ -450,7 +459,7 @@ public final class SessionTable {
       if (key.isEmpty()) {
         table.add(session);
       } else {
-        byte[] result = session.answers.firstEntry().getValue().result();
+        byte[] result = session.answers.answerAt(0).result();
         table.keys.add(key, session.endNanos, new KeyTable.First(id, commandHash, result));
       }
     }

@@ -20,6 +20,7 @@ final class LogPage {
   private static final class Packed {
     private final long firstIndex;
     private final long term;
+    private final LogEntry.Kind kind;
 
     /** True for a witness's entries, which have no payloads. */
     private final boolean lackPayloads;
@@ -34,13 +35,15 @@ final class LogPage {
     private final long[] hashes = new long[PLACES + 1];
 
     /**
-     * @param entries a full page of commands from one term, of which all or none have payloads
+     * @param entries a full page of commands of one term and kind, of which all or none have
+     *     payloads
      */
     Packed(@Nullable LogEntry[] entries, int payloadBytes) {
       payloads = new byte[payloadBytes];
       LogEntry first = present(entries[0]);
       firstIndex = first.index();
       term = first.term();
+      kind = first.kind();
       lackPayloads = first.lacksPayload();
       hashes[0] = first.previousHash();
       int end = 0;
@@ -61,24 +64,19 @@ final class LogPage {
     private LogEntry entry(int place) {
       if (lackPayloads) {
         return LogEntry.withoutPayload(
-            hashes[place], hashes[place + 1], firstIndex + place, term, LogEntry.Kind.COMMAND);
+            hashes[place], hashes[place + 1], firstIndex + place, term, kind);
       }
       if (payloads == null) {
         int bytes = ends[place] - start(place);
         return LogEntry.unloaded(
-            hashes[place],
-            hashes[place + 1],
-            firstIndex + place,
-            term,
-            LogEntry.Kind.COMMAND,
-            bytes);
+            hashes[place], hashes[place + 1], firstIndex + place, term, kind, bytes);
       }
       return LogEntry.again(
           hashes[place],
           hashes[place + 1],
           firstIndex + place,
           term,
-          LogEntry.Kind.COMMAND,
+          kind,
           Arrays.copyOfRange(payloads, start(place), ends[place]));
     }
   }
@@ -162,7 +160,10 @@ final class LogPage {
     }
   }
 
-  /** Packs the entries if the page is full of small commands of one term. */
+  /**
+   * Packs the entries if the page is full of small commands of one term and kind. A packed page is
+   * unloaded as a whole, so it must have no entry that the protocol reads.
+   */
   void pack() {
     if (packed != null) {
       return;
@@ -172,7 +173,8 @@ final class LogPage {
     for (LogEntry entry : entries) {
       if (first == null
           || entry == null
-          || entry.kind() != LogEntry.Kind.COMMAND
+          || entry.kind() != first.kind()
+          || !entry.isOpaque()
           || entry.isUnloaded()
           || entry.term() != first.term()
           || entry.lacksPayload() != first.lacksPayload()

@@ -124,6 +124,20 @@ class SessionTableTest {
   }
 
   @Test
+  void a_session_that_is_renewed_to_the_end_of_another_can_still_be_closed() {
+    long longer = open(10);
+    long shorter = open(5);
+    second = 3;
+    ask(new SessionRequest.KeepAlive(shorter, 1));
+    assertThat(table.dueNanos()).isEqualTo(8 * SECOND);
+    second = 5;
+    ask(new SessionRequest.KeepAlive(shorter, 1));
+    ask(new SessionRequest.Close(shorter));
+    ask(new SessionRequest.KeepAlive(longer, 1));
+    assertThat(table.dueNanos()).isEqualTo(15 * SECOND);
+  }
+
+  @Test
   void a_closed_session_rejects_requests() {
     long session = open(10);
     ask(new SessionRequest.Close(session));

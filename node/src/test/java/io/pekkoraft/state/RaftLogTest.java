@@ -81,6 +81,25 @@ class RaftLogTest {
   }
 
   @Test
+  void commands_of_sessions_are_packed_but_entries_that_the_protocol_reads_stay_loaded() {
+    RaftLog log = new RaftLog();
+    List<LogEntry> model = new ArrayList<>();
+    int control = 2 * LogPage.PLACES + 9;
+    for (int index = 1; index <= 14 * LogPage.PLACES; index++) {
+      var kind = index == control + LogPage.PLACES ? LogEntry.Kind.COMMAND : LogEntry.Kind.SESSION;
+      byte[] payload = new byte[index == control ? 32 : 33];
+      model.add(LogEntry.following(log.lastHash(), index, 1, kind, payload));
+      log.append(model.subList(index - 1, index));
+    }
+    check(log, model);
+    assertThat(log.entry(LogPage.PLACES + 9)).isNotSameAs(model.get(LogPage.PLACES + 8));
+
+    log.unload(log.lastIndex(), 0);
+    check(log, model);
+    assertThat(log.entry(control).payload()).hasSize(32);
+  }
+
+  @Test
   void an_index_outside_the_retained_range_throws() {
     RaftLog log = new RaftLog();
     log.append(States.log(1, 1, 2));

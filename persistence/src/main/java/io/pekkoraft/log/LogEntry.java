@@ -157,11 +157,17 @@ public final class LogEntry {
    */
   @InternalApi
   public LogEntry unloaded() {
-    boolean isCommand =
-        kind == Kind.COMMAND || (kind == Kind.SESSION && payloadBytes > MAX_CONTROL_ENTRY_BYTES);
-    return isCommand && payload.length > 0
+    return isOpaque() && payload.length > 0
         ? unloaded(previousHash, hash, index, term, kind, payloadBytes)
         : this;
+  }
+
+  /** Returns whether the protocol never has to read this entry's payload. */
+  @InternalApi
+  public boolean isOpaque() {
+    return kind == Kind.COMMAND
+        || lacksPayload()
+        || (kind == Kind.SESSION && payloadBytes > MAX_CONTROL_ENTRY_BYTES);
   }
 
   /** Recreates an unloaded entry whose chain hash is already known. */
