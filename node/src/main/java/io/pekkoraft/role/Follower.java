@@ -78,6 +78,7 @@ public final class Follower extends Role {
   /** Holds the pending reads, so that the next role can retry or refuse them. */
   @Override
   void leave() {
+    applying.handDeferred();
     subsystems.held.hold(reads.takeAll());
   }
 
@@ -152,9 +153,22 @@ public final class Follower extends Role {
     long matched = append.slice().lastIndex();
     node.contact().matched(matched);
     subsystems.requests.forwards().told(append, PeerCheck.namesBootId(header));
-    applying.commitTo(Math.min(append.commitIndex(), matched));
+    commitAfterAppend(Math.min(append.commitIndex(), matched));
     replies.answer(header.from(), append, true, matched, 0);
     return this;
+  }
+
+  /**
+   * In a group that is read at followers, a heartbeat follows each commit within a tick of the
+   * scheduler. Entries for which no request waits are applied together when it arrives.
+   */
+  private void commitAfterAppend(long index) {
+    if (node.settings().policy().isReadAtFollowers()
+        && !subsystems.requests.forwards().awaitsEntryThrough(index)) {
+      applying.commitLazilyTo(index);
+    } else {
+      applying.commitTo(index);
+    }
   }
 
   private List<LogEntry> entriesToStore(List<LogEntry> entries) {
@@ -179,6 +193,7 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }
+    applying.handDeferred();
     if (heartbeat.provenNanos() != Heartbeat.NOTHING_PROVEN && PeerCheck.namesBootId(header)) {
       subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
     }
@@ -266,6 +281,7 @@ public final class Follower extends Role {
   }
 
   private void doPeriodicWork() {
+    applying.handDeferred(); // The leader may have failed before its next heartbeat.
     subsystems.requests.forwards().forgetDone();
     subsystems.reads.forgetDone();
     subsystems.held.forgetDone();

@@ -78,13 +78,14 @@ public final class RoleUnderTest {
   }
 
   public RoleUnderTest(NodeSettings settings, long startNanos, Configuration configuration) {
+    this(RoleSettings.withDefaults(settings), startNanos, configuration);
+  }
+
+  public RoleUnderTest(RoleSettings settings, long startNanos, Configuration configuration) {
     this.ports = new RecordingPorts(startNanos);
     this.configuration = configuration;
     subsystems =
-        new Subsystems(
-            new NodeIdentity(GROUP, A, 1, OWN_BOOT_ID, configuration),
-            RoleSettings.withDefaults(settings),
-            ports);
+        new Subsystems(new NodeIdentity(GROUP, A, 1, OWN_BOOT_ID, configuration), settings, ports);
     runtime = subsystems.node();
     role = new Recovering(subsystems);
   }

@@ -53,6 +53,10 @@ public final class Applying {
    */
   static final long MAX_QUEUED_BYTES = 1 << 20;
 
+  // These limits are low, because the next read has to wait until the entries are applied.
+  private static final int MAX_DEFERRED_ENTRIES = 32;
+  private static final int MAX_DEFERRED_BYTES = 16 << 10;
+
   private final NodeContext node;
   private final NodePorts ports;
   private final PendingRequests requests;
@@ -62,6 +66,9 @@ public final class Applying {
 
   /** Whether {@link LogBeforeStore} has held back committed entries. */
   private boolean heldBack;
+
+  /** Whether {@link #commitLazilyTo} has left committed entries waiting. */
+  private boolean isDeferred;
 
   /** The last index in the state machine's own store. A new leader's commit index may be lower. */
   private long heldIndex;
@@ -382,7 +389,33 @@ public final class Applying {
 
   /** Raises the commit index, and hands the newly committed entries to the state machine. */
   public void commitTo(long index) {
+    if (node.state().commitTo(index) || isDeferred) {
+      advance();
+    }
+  }
+
+  /**
+   * Raises the commit index, but lets a few small entries wait for {@link #handDeferred} or {@link
+   * #commitTo}. Waking the state machine's thread costs several times more than applying such an
+   * entry.
+   */
+  public void commitLazilyTo(long index) {
     if (node.state().commitTo(index)) {
+      RaftLog log = node.state().log();
+      isDeferred =
+          handed >= log.base().index()
+              && handed < index
+              && index - handed <= MAX_DEFERRED_ENTRIES
+              && log.payloadBytes(handed, index) <= MAX_DEFERRED_BYTES;
+      if (!isDeferred) {
+        advance();
+      }
+    }
+  }
+
+  /** Passes on the entries that {@link #commitLazilyTo} has left waiting. */
+  public void handDeferred() {
+    if (isDeferred) {
       advance();
     }
   }
@@ -391,6 +424,7 @@ public final class Applying {
   private void advance() {
     NodeState state = node.state();
     heldBack = false;
+    isDeferred = false;
     if (unproven != null) {
       verifyStore(unproven, state);
     }

@@ -45,6 +45,7 @@ public final class Reads {
    * @return false if the leader has to be asked
    */
   public boolean takeWithoutLeader(ReadRequest read, Runnable proveFreshness) {
+    applying.handDeferred(); // The age of the state depends on the handed entries.
     ReadConsistency consistency = read.consistency();
     long index = Freshness.UNKNOWN;
     if (consistency instanceof ReadConsistency.Local) {
@@ -102,6 +103,7 @@ public final class Reads {
     if (waiting.isEmpty()) {
       return;
     }
+    applying.handDeferred();
     StoppedApplying stopped = applying.stopped();
     if (stopped != null) {
       refuseAll(new Outcome.MemberFailed(stopped.toString()));

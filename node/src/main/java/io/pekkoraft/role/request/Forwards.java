@@ -386,6 +386,18 @@ public final class Forwards {
     }
   }
 
+  /** Returns whether an unanswered request is known to be in an entry up to this index. */
+  public boolean awaitsEntryThrough(long index) {
+    for (InTerm forwarded : terms) {
+      for (Forward forward : forwarded.placed.values()) {
+        if (forward.index <= index && !forward.isDone()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Returns true if no forwarded request is pending. */
   public boolean isEmpty() {
     return terms.stream().allMatch(forwarded -> forwarded.waiting.isEmpty());
