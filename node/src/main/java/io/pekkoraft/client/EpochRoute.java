@@ -43,7 +43,7 @@ public interface EpochRoute {
   /** Returns the epoch that currently serves requests, or 0 while it is unknown. */
   long epoch();
 
-  /** As {@link io.pekkoraft.api.RaftClient#propose}. */
+  /** As {@link DirectProposals#proposeDirectly}, so a member's thread may complete the stage. */
   CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout);
 
   /** As {@link io.pekkoraft.api.RaftClient#read}. */

@@ -66,7 +66,11 @@ public final class GroupRoute implements EpochRoute {
   /** The local member's epoch, as last reported to {@link #epochs}. */
   private volatile long memberEpoch;
 
-  // The lock guards changes of these fields. It is never held while a request is sent or ended.
+  /** Held while a remote client starts, so that a member's thread never waits for that start. */
+  private final Object connecting = new Object();
+
+  // The route's lock guards changes of these fields. It is never held while a request is sent or
+  // ended.
   private final Set<Request<?>> unanswered = new LinkedHashSet<>();
   private volatile @Nullable RaftGroup member;
   private volatile @Nullable Remote remote;
@@ -101,12 +105,11 @@ public final class GroupRoute implements EpochRoute {
    * it is needed again.
    */
   public void use(@Nullable RaftGroup next) {
+    if (next == null) {
+      keepConnected();
+    }
     List<Request<?>> abandoned;
     synchronized (this) {
-      if (next == null) {
-        keepsRemote = true;
-        connected();
-      }
       if (next == member) {
         return;
       }
@@ -167,7 +170,10 @@ public final class GroupRoute implements EpochRoute {
     return send(
         ResultType.COMMAND,
         epoch,
-        own -> own.propose(command, timeout),
+        own ->
+            own instanceof DirectProposals direct
+                ? direct.proposeDirectly(command, timeout)
+                : own.propose(command, timeout),
         others -> others.proposeIn(epoch, command, timeout));
   }
 
@@ -194,11 +200,7 @@ public final class GroupRoute implements EpochRoute {
     if (!hasFailed || listsOnlyItself) {
       return done(own);
     }
-    Remote others;
-    synchronized (this) {
-      keepsRemote = true;
-      others = connected();
-    }
+    Remote others = keepConnected();
     return toOthers.apply(others).thenApply(it -> it instanceof ReadOutcome.Answered ? it : own);
   }
 
@@ -366,13 +368,24 @@ public final class GroupRoute implements EpochRoute {
             });
   }
 
-  private synchronized Remote connected() {
-    Remote present = remote;
-    if (present == null) {
-      present = connect.apply(epochs);
-      remote = present;
+  private Remote keepConnected() {
+    synchronized (this) {
+      keepsRemote = true;
     }
-    return present;
+    return connected();
+  }
+
+  private Remote connected() {
+    synchronized (connecting) {
+      Remote present = remote;
+      if (present == null) {
+        present = connect.apply(epochs);
+        synchronized (this) {
+          remote = present;
+        }
+      }
+      return present;
+    }
   }
 
   private void avoid(RaftGroup checked, boolean avoids) {

@@ -132,13 +132,18 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     return unbound.propose(command, timeout);
   }
 
+  private <R> CompletionStage<R> admitted(
+      ResultType<R> type, Supplier<CompletionStage<R>> request) {
+    return scheduler.handOver(withinLimits(type, request));
+  }
+
   /**
    * Limits the unanswered requests of this client, and of all remote clients of the process. The
    * queue cannot enforce the limit, because it does not hold requests that wait for a retry.
    * Commands of a session that the application opened are exempt, because they may renew or release
    * a lock. Such a session has its own limit.
    */
-  private <R> CompletionStage<R> admitted(
+  private <R> CompletionStage<R> withinLimits(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (retries.isClosed()) {
       return CompletableFuture.completedFuture(type.failed(Refusal.CLIENT_CLOSED));
@@ -148,15 +153,14 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
       return CompletableFuture.completedFuture(
           type.failed(new Outcome.Overloaded(queue.retryAfter())));
     }
-    return scheduler.handOver(
-        request
-            .get()
-            .whenComplete(
-                (result, failure) -> {
-                  credits.giveBack();
-                  waiting.decrementAndGet();
-                })
-            .thenApply(result -> type.mapFailure(result, this::explained)));
+    return request
+        .get()
+        .whenComplete(
+            (result, failure) -> {
+              credits.giveBack();
+              waiting.decrementAndGet();
+            })
+        .thenApply(result -> type.mapFailure(result, this::explained));
   }
 
   /** Replaces {@code TimedOut} with {@code NoLeader} if no leader is reachable. */
@@ -183,7 +187,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout) {
     Function<Duration, CompletionStage<Outcome>> attempt =
         left -> queue.submit(command, left, epoch::admits);
-    return admitted(ResultType.COMMAND, () -> retries.retryWhileNotDone(timeout, attempt));
+    return withinLimits(ResultType.COMMAND, () -> retries.retryWhileNotDone(timeout, attempt));
   }
 
   @Override
@@ -278,7 +282,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
               () ->
                   sessions.propose(
                       timeout, (session, left) -> session.propose(command, left, epoch, () -> {})))
-          : proposeIn(epoch, command, timeout);
+          : scheduler.handOver(proposeIn(epoch, command, timeout));
     }
 
     @Override

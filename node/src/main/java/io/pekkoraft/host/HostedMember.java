@@ -1,6 +1,7 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.client.DirectProposals;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -8,7 +9,7 @@ import java.util.function.LongConsumer;
 import org.apache.pekko.Done;
 
 /** The internal handle of a member that runs in this process. */
-public interface HostedMember extends RaftGroup {
+public interface HostedMember extends RaftGroup, DirectProposals {
 
   /**
    * Returns a stage that completes when the member's actors have stopped and released their names

@@ -126,7 +126,12 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return completions.handOver(requestQueue.submit(command, timeout));
+    return completions.handOver(proposeDirectly(command, timeout));
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeDirectly(byte[] command, Duration timeout) {
+    return requestQueue.submit(command, timeout);
   }
 
   @Override

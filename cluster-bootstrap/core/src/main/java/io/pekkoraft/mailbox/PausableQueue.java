@@ -46,6 +46,11 @@ public abstract class PausableQueue
     timeouts = new ReceiveTimeouts(owner);
   }
 
+  /** Returns the queue that the actor would have without any wrapper of this class. */
+  public static MessageQueue unwrapped(MessageQueue queue) {
+    return queue instanceof PausableQueue wrapper ? unwrapped(wrapper.messages) : queue;
+  }
+
   /** Makes the dispatcher look at the actor's queue again. The actor receives nothing. */
   public static void wake(ActorRef actor) {
     actor.tell(Wake.WAKE, ActorRef.noSender());

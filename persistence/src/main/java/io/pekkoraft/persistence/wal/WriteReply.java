@@ -15,7 +15,7 @@ import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Delivers the outcome of a write request, once, from any thread. */
-interface WriteReply {
+public interface WriteReply {
 
   /**
    * Reports that all writes except the rejected ones are durable.
@@ -56,7 +56,7 @@ interface WriteReply {
     }
 
     /** Rejects all events of the request. */
-    void rejected(Throwable cause) {
+    public void rejected(Throwable cause) {
       ended(() -> cause);
     }
 

@@ -154,7 +154,7 @@ public final class LocalMember extends MemberRequests {
   }
 
   @Override
-  @Nullable RaftGroup running() {
+  @Nullable HostedMember running() {
     return lifecycle.state().run();
   }
 

@@ -9,8 +9,10 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.client.DirectProposals;
 import io.pekkoraft.client.EpochBinding;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.io.IOException;
@@ -27,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests to the running local member. While no member runs, requests are rejected
  * immediately with the reason.
  */
-public abstract class MemberRequests implements RaftMember {
+public abstract class MemberRequests implements RaftMember, DirectProposals {
 
   /** The value that {@link #epoch} returns while no member runs. */
   private volatile long lastEpoch;
 
   /** Null until the group is formed, and while this member rejoins. */
-  abstract @Nullable RaftGroup running();
+  abstract @Nullable HostedMember running();
 
   /** Whether the member has failed or stopped permanently, so that retries are pointless. */
   abstract boolean takesNoPart();
@@ -46,6 +48,14 @@ public abstract class MemberRequests implements RaftMember {
     return running == null
         ? CompletableFuture.completedFuture(withoutGroup())
         : running.propose(command, timeout);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeDirectly(byte[] command, Duration timeout) {
+    HostedMember running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(withoutGroup())
+        : running.proposeDirectly(command, timeout);
   }
 
   @Override

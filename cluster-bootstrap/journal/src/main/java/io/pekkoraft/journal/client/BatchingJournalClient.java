@@ -76,8 +76,7 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Long> open(String id, Executor afterBurst) {
     if (!settings.fenceByRecovery()) {
-      return sender
-          .afterChanges(Kind.EVENTS, id)
+      return link.handOver(sender.afterChanges(Kind.EVENTS, id))
           .thenCompose(ended -> eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()))
           .thenApply(page -> known(Kind.EVENTS, id, page).last());
     }

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * has passed. Unless too many commands are in flight, a change is sent as soon as the caller has
  * finished its current burst of requests. So batches grow under load, and add no latency otherwise.
  *
- * <p>The lock is never held while the group is called or a result is completed.
+ * <p>A member's thread may handle the outcome of a command and send the next one, so nothing here
+ * may block or call the application. The lock is never held while the group is called or a result
+ * is completed.
  */
 final class ChangeSender {
   /** How often deadlines are checked while there are changes, and the longest wait for a burst. */
@@ -289,7 +291,7 @@ final class ChangeSender {
     if (Refusal.OTHER_EPOCH.isCauseOf(outcome)) {
       link.leave(epoch);
     }
-    List<Runnable> completions = new ArrayList<>(batch.size());
+    EndedChanges completions = new EndedChanges();
     boolean pauses = false;
     synchronized (this) {
       inFlight--;
@@ -330,17 +332,17 @@ final class ChangeSender {
     } else if (sends) {
       send();
     }
-    completions.forEach(Runnable::run);
+    completions.deliver(link);
   }
 
-  private void answered(PendingChange change, OperationResult result, List<Runnable> completions) {
+  private void answered(PendingChange change, OperationResult result, EndedChanges completions) {
     switch (result.code()) {
       case DONE -> {
         if (isProtectedByNumberAlone(change.kind)) {
           change.epoch.know(change.lane);
         }
         queue.end(change);
-        completions.add(() -> change.result.complete(result.value()));
+        completions.add(change, () -> change.result.complete(result.value()));
       }
       case CONTINUE -> {
         change.mayBeDone = true;
@@ -360,7 +362,7 @@ final class ChangeSender {
   }
 
   /** Fails a change whose command returned no results, or returns false if it should be retried. */
-  private boolean refused(PendingChange change, Outcome outcome, List<Runnable> completions) {
+  private boolean refused(PendingChange change, Outcome outcome, EndedChanges completions) {
     if (!outcome.isAnswered() && GroupLink.retries(Refusal.of(outcome))) {
       change.mayBeDone |= outcome.mayBeDone();
       return false;
@@ -377,7 +379,7 @@ final class ChangeSender {
   }
 
   private void tick() {
-    List<Runnable> completions = new ArrayList<>();
+    EndedChanges completions = new EndedChanges();
     boolean goesOn;
     synchronized (this) {
       for (PendingChange late : queue.matching(change -> link.nanosUntil(change.deadline) <= 0)) {
@@ -393,24 +395,24 @@ final class ChangeSender {
       link.after(TICK, this::tick, this::close);
       send(); // in case a burst cannot end because the application's serializer is blocking
     }
-    completions.forEach(Runnable::run);
+    completions.deliver(link);
   }
 
   void close() {
     link.close();
-    List<Runnable> completions = new ArrayList<>();
+    EndedChanges completions = new EndedChanges();
     synchronized (this) {
       for (PendingChange change : queue.matching(any -> true)) {
         fail(change, GroupLink.closedFailure(change.mayBeDone || change.isInFlight), completions);
       }
     }
-    completions.forEach(Runnable::run);
+    completions.deliver(link);
   }
 
   private void fail(
-      PendingChange change, JournalRequestException failure, List<Runnable> completions) {
+      PendingChange change, JournalRequestException failure, EndedChanges completions) {
     queue.end(change);
     failures.merge(failure.reason(), 1L, Long::sum);
-    completions.add(() -> change.result.completeExceptionally(failure));
+    completions.add(change, () -> change.result.completeExceptionally(failure));
   }
 }

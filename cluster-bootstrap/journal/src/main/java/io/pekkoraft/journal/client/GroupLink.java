@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,11 @@ final class GroupLink {
   /** Runs a task asynchronously, so that a chain of immediate answers cannot overflow the stack. */
   void execute(Runnable task) {
     scheduler.execute(task);
+  }
+
+  /** See {@link ClientScheduler#handOver}. */
+  <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+    return scheduler.handOver(stage);
   }
 
   boolean isClosed() {

@@ -27,7 +27,8 @@ import java.util.function.Function;
  *
  * <p>Every request is retried through elections until its deadline, and takes effect at most once.
  * A stage fails with a {@link JournalRequestException}, also for an invalid argument. Callbacks
- * must not block, because one thread completes all requests of a command.
+ * must not block, because one thread completes all requests of a command. For {@link #write}, that
+ * can be a thread of a member, so its callbacks must not call the application either.
  *
  * <p>For one persistence id, the calls of {@link #open}, {@link #write} and {@link #deleteTo} take
  * effect in the order in which they were made, each in a round trip of its own. The same holds

@@ -49,6 +49,7 @@ final class PendingChange {
   long keyBytes;
   long deadline;
   boolean isAnsweredWithClock;
+  boolean isAppend;
 
   /** Whether an earlier attempt or step may have had an effect. */
   boolean mayBeDone;
@@ -83,6 +84,7 @@ final class PendingChange {
     operation = step.encode();
     keyBytes = step.keyBytes();
     isAnsweredWithClock = step.isAnsweredWithClock();
+    isAppend = step instanceof JournalOperation.Append;
     deadline = newDeadline;
   }
 

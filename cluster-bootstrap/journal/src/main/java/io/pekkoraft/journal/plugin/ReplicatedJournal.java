@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -30,6 +31,7 @@ import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
+import scala.util.control.NonFatal;
 
 /**
  * The journal plug-in {@code pekko-raft.journal.events}.
@@ -47,6 +49,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final SkippedNumbers skipped = new SkippedNumbers();
   private final RecoveringActors recovering;
   private final Turns turns;
+  private final DirectReplies replies;
   private final Optional<OperatorException> refusal;
 
   /**
@@ -71,6 +74,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
         new RecoveringActors(
             system, context().dispatcher(), config.getDuration("recovery-event-timeout"));
     this.turns = new Turns(context().dispatcher());
+    this.replies = new DirectReplies(self(), config);
     this.refusal = CopiedSection.refusal(classic, config, path);
   }
 
@@ -88,14 +92,45 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
 
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
+    if (message instanceof WriteMessages write && replies.mayReplyTo(write.persistentActor())) {
+      writeAndReply(write);
+      return;
+    }
     request = message instanceof ReplayMessages replay ? replay : null;
     super.aroundReceive(receive, message);
     request = null;
   }
 
+  private void writeAndReply(WriteMessages asked) {
+    Seq<AtomicWrite> adapted;
+    try {
+      adapted = preparePersistentBatch(asked.messages());
+    } catch (Throwable byAdapter) {
+      if (!NonFatal.apply(byAdapter)) {
+        throw byAdapter;
+      }
+      replies.rejected(asked, byAdapter);
+      return;
+    }
+    if (adapted.isEmpty()) { // The request contains only deferred handlers.
+      replies.written(asked, List.of());
+      return;
+    }
+    var unused =
+        write(CollectionConverters.asJava(adapted))
+            .whenComplete(
+                (rejections, failure) -> {
+                  if (failure == null) {
+                    replies.written(asked, rejections);
+                  } else {
+                    replies.failed(asked, ScalaFutures.cause(failure));
+                  }
+                });
+  }
+
   /**
-   * Records the skipped sequence numbers if an event adapter throws. Pekko then rejects the whole
-   * batch without calling the plug-in.
+   * Records the skipped sequence numbers if an event adapter throws. The whole batch is then
+   * rejected.
    */
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
@@ -114,10 +149,18 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   /** An atomic write, whose events are being serialized. */
   private record Accepted(AtomicWrite write, List<CompletableFuture<EntityEvent>> events) {}
 
-  /** All writes of a request have the same persistence id. */
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
+    return ScalaFutures.of(write(messages).thenApply(rejections -> rejections));
+  }
+
+  /**
+   * Stores the writes of one request, which all have the same persistence id.
+   *
+   * @return the rejection of each write, if any. A member's thread may complete the stage
+   */
+  private CompletionStage<List<Optional<Exception>>> write(Iterable<AtomicWrite> messages) {
     long nowMillis = time.timeOfDayMicros() / 1000;
     List<Accepted> accepted = new ArrayList<>(1);
     List<CompletableFuture<EntityEvent>> all = new ArrayList<>(1);
@@ -132,14 +175,12 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     CompletableFuture<?> serialized =
         CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
             .exceptionally(ofOneWrite -> null);
-    return ScalaFutures.of(
-        turns.take(
-            accepted.get(0).write().persistenceId(),
-            sent -> serialized.thenCompose(ended -> send(accepted, sent))));
+    return turns.take(
+        accepted.get(0).write().persistenceId(),
+        sent -> serialized.thenCompose(ended -> send(accepted, sent)));
   }
 
-  private CompletionStage<Iterable<Optional<Exception>>> send(
-      List<Accepted> accepted, Runnable sent) {
+  private CompletionStage<List<Optional<Exception>>> send(List<Accepted> accepted, Runnable sent) {
     JoinedWrites writes = new JoinedWrites(clients());
     List<Optional<Exception>> rejections = new ArrayList<>(accepted.size());
     for (Accepted one : accepted) {

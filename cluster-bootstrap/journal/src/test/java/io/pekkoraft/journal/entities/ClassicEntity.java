@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
@@ -33,7 +34,11 @@ final class ClassicEntity {
   }
 
   ClassicEntity(ActorSystem<?> system, Recovery recovery) {
-    Props props = Props.create(Actor.class, () -> new Actor(notes, recovery));
+    this(system, recovery, UnaryOperator.identity());
+  }
+
+  ClassicEntity(ActorSystem<?> system, Recovery recovery, UnaryOperator<Props> options) {
+    Props props = options.apply(Props.create(Actor.class, () -> new Actor(notes, recovery)));
     actor =
         ((ExtendedActorSystem) system.classicSystem())
             .systemActorOf(props, SimulatedEntities.newName(system));
