@@ -16,10 +16,10 @@ public enum RetryPolicy {
    */
   public boolean retries(Refusal cause, boolean hasOtherMembers) {
     return switch (cause) {
-      case NO_LEADER, MEMBER_STOPPED, MEMBER_REMOVED -> true;
+      case NO_LEADER, MEMBER_STOPPED -> true;
       case OVERLOADED, TIMED_OUT -> this != UNTIL_LED;
       case UNANSWERED -> this == IDEMPOTENT;
-      case MEMBER_FAILED -> hasOtherMembers;
+      case MEMBER_FAILED, MEMBER_REMOVED -> hasOtherMembers;
       case SESSION_ENDED, OTHER_EPOCH, CLOSED, INVALID -> false;
     };
   }

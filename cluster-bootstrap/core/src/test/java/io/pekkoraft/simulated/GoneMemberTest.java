@@ -201,7 +201,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_handle_at_a_removed_member_reports_the_removal() {
+  void a_handle_at_a_removed_member_reports_the_removal_at_once() {
     start("");
     String gone = follower();
     remove(leader(), gone);
@@ -209,7 +209,9 @@ class GoneMemberTest {
     PatientClient handle =
         cluster.on(gone, system -> new PatientClient(member(gone), ClientScheduler.of(system), 9));
 
+    Duration before = cluster.now();
     Outcome outcome = await(gone, () -> handle.propose(new byte[1], LIMIT));
+    assertThat(cluster.now().minus(before)).isLessThan(Duration.ofMillis(100));
 
     assertThat(outcome)
         .isInstanceOfSatisfying(
