@@ -3,6 +3,7 @@ package io.pekkoraft.client;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.View;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,6 +174,7 @@ final class RemoteGroup {
     }
     contact.isOutdated = false;
     contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
+    contact.reportsTrouble = !view.reason().isEmpty();
     contact.epoch = view.epoch();
     epochs.heard(
         contact.epoch,
@@ -305,7 +307,7 @@ final class RemoteGroup {
 
   /**
    * Returns the leader. If the leader has been unreachable for about two election timeouts, returns
-   * a member that can forward to it. Returns null if there is neither.
+   * a member that can forward to it, and prefers a healthy one. Returns null if there is neither.
    */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);
@@ -314,11 +316,10 @@ final class RemoteGroup {
       return direct;
     }
     if (round - leaderSeenInRound > 2 * RemoteMember.POLLS_UNTIL_LOST) {
-      for (RemoteMember contact : contacts.values()) {
-        if (canForward(contact)) {
-          return contact;
-        }
-      }
+      return contacts.values().stream()
+          .filter(this::canForward)
+          .min(Comparator.comparing(contact -> contact.reportsTrouble))
+          .orElse(null);
     }
     return null;
   }

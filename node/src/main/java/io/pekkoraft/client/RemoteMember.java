@@ -31,6 +31,9 @@ final class RemoteMember {
   boolean hasAnswered;
   boolean knowsLeader;
 
+  /** Whether the member has reported a problem, such as a state machine that hangs. */
+  boolean reportsTrouble;
+
   /** The member's epoch, or 0 if there is no member or its release does not report epochs. */
   long epoch;
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ServedMember;
@@ -46,7 +47,7 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
         isActive ? status.term() : 0,
         status.commitIndex(),
         isActive && leader != null ? address(members, leader) : "",
-        status.reason(),
+        status.reason().isEmpty() ? RaftHealth.of(status).reason() : status.reason(),
         members.members().stream()
             .filter(member -> !member.witness())
             .map(member -> address(members, member.id()))

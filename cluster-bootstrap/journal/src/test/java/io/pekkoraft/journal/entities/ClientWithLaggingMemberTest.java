@@ -136,4 +136,18 @@ class ClientWithLaggingMemberTest {
     }
     return texts.stream().filter(text -> !text.isDone()).count();
   }
+
+  @Test
+  void a_client_that_is_cut_off_from_the_leader_avoids_a_member_that_hangs() {
+    String leader = entities.leader();
+    cluster.cut(CLIENT, leader);
+    for (String hanging : cluster.others(leader, CLIENT)) {
+      cluster.machine(hanging).hang("pekko-raft.state-machine-dispatcher"::equals);
+      entities.await(entities.diary(leader, "1").append("x"));
+
+      assertThat(recover(List.of("1"))).as("failures while %s hangs", hanging).isZero();
+      cluster.machine(hanging).hangNoMore();
+      cluster.elapse(Duration.ofSeconds(2));
+    }
+  }
 }
