@@ -94,7 +94,10 @@ final class SnapshotSender {
           (log.retainedBytes() + log.unloadedBytes())
               / entries
               * (log.lastIndex() - progress.matchIndex());
-      if (progress.delivery() == null && progress.hasCaughtUp(log.lastIndex())) {
+      // A follower that is still restoring will stop taking entries when its log is full.
+      SnapshotDescriptor kept = retention.of(progress.follower);
+      boolean isRestoring = kept != null && progress.appliedIndex() < kept.index();
+      if (progress.delivery() == null && progress.hasCaughtUp(log.lastIndex()) && !isRestoring) {
         retention.caughtUp(progress.follower);
       } else if (answers) {
         retention.heard(progress.follower);

@@ -276,7 +276,8 @@ public final class SnapshotFetch {
    */
   private void askToKeep(SnapshotDescriptor present) {
     LogPosition committed = node.state().heardCommitted();
-    if (source == null && node.state().log().lastIndex() >= committed.index()) {
+    boolean isRestoring = applying.appliedIndex() < present.index();
+    if (source == null && !isRestoring && node.state().log().lastIndex() >= committed.index()) {
       kept = null;
       return;
     }
