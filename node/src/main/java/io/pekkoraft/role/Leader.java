@@ -101,6 +101,10 @@ public final class Leader extends Role {
     subsystems.applying.beforeRollback(leadership::suspendForRollback);
     node.observer().leaderKnown(node.self(), state().term());
     appendOwn(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD);
+    byte[] epoch = parts.epoch.openingEntry();
+    if (epoch != null) {
+      appendOwn(LogEntry.Kind.SESSION, epoch);
+    }
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
     if (awaitsVersion()) {
       replication.sendHeartbeats(); // only heartbeat replies report the members' versions

@@ -1,8 +1,11 @@
 package io.pekkoraft.role.membership;
 
+import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.InternalRequest;
@@ -17,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the group's epoch to the log, once the replicated state needs it and all members support
  * that entry. The epoch is needed to build the ids of effects, and after the session table has
  * refused a request. The entry is written as late as possible, because older releases cannot read
- * it, so it rules out a downgrade. An instance lasts for one term.
+ * it, so it rules out a downgrade. The exception is {@link #openingEntry}. An instance lasts for
+ * one term.
  */
 public final class EpochRecorder {
 
@@ -26,6 +30,9 @@ public final class EpochRecorder {
   private final Replication replication;
   private final PeerLiveness liveness;
   private final long electedNanos;
+
+  /** Whether the log ended with the entry of a restore or recovery when this term began. */
+  private final boolean opensEpoch;
 
   /** Effects before this index may already have run, so their ids must not change. */
   private long fromIndex;
@@ -45,6 +52,25 @@ public final class EpochRecorder {
     this.liveness = liveness;
     this.electedNanos = node.monotonicNanos();
     this.fromIndex = node.state().log().lastIndex() + 1;
+    long lastTerm = node.state().log().last().term();
+    this.opensEpoch = lastTerm > 0 && lastTerm % GroupIdentity.TERMS == 0;
+  }
+
+  /**
+   * Returns the payload with which the first leader of a restored or recovered group records the
+   * epoch before any command, or null if none is due. Indexes repeat in such a group, so no effect
+   * may get an id without the epoch. A later leader could not add it, because the effect may
+   * already have run. The library's own groups have no effects.
+   */
+  public byte @Nullable [] openingEntry() {
+    boolean isDue =
+        opensEpoch
+            && node.settings().policy() == GroupPolicy.APPLICATION
+            && appliers().allMatch(this::understands);
+    return isDue
+        ? SessionEntry.toPayload(
+            new SessionRequest.NameEpoch(fromIndex, epoch()).toBytes(), SessionEntry.UNKNOWN)
+        : null;
   }
 
   /** Called only after all entries of earlier terms have been applied. */
