@@ -40,6 +40,12 @@ public enum GroupPolicy {
    */
   PLACEMENT;
 
+  /** The factor by which a partition's commands may exceed {@code max-command-bytes}. */
+  private static final long PARTITION_FACTOR = 4;
+
+  /** Such a command still has to fit into a message of 8 MiB, together with its headers. */
+  private static final long MAX_ENLARGED_BYTES = (8 << 20) - (64 << 10);
+
   /** The mechanism that may move the leadership away from a healthy leader. */
   public enum LeaderChoice {
     NOBODY,
@@ -64,6 +70,19 @@ public enum GroupPolicy {
         ofProcess.preferredLeaders(),
         ofProcess.preferAfter(),
         ofProcess.demoteExtraVoters());
+  }
+
+  /**
+   * Returns the size of the largest command that the group accepts. In the journal, {@code
+   * max-command-bytes} limits the application's bytes. Each event adds its writer, manifest and
+   * tags, which can be larger than the event itself.
+   */
+  public int maxCommandBytes(int configuredBytes, long maxUncommittedBytes) {
+    if (this != PARTITION && this != PLACED_PARTITION) {
+      return configuredBytes;
+    }
+    long room = Math.min(MAX_ENLARGED_BYTES, maxUncommittedBytes);
+    return (int) Math.max(configuredBytes, Math.min(PARTITION_FACTOR * configuredBytes, room));
   }
 
   /**

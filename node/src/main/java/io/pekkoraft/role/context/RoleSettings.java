@@ -49,7 +49,7 @@ public record RoleSettings(NodeSettings protocol, GroupPolicy policy, long keyLi
   }
 
   public int maxCommandBytes() {
-    return protocol.maxCommandBytes();
+    return policy.maxCommandBytes(protocol.maxCommandBytes(), protocol.maxUncommittedBytes());
   }
 
   public long maxUncommittedBytes() {

@@ -100,6 +100,11 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
+  public int maxEncodedWriteBytes() {
+    return sender.maxAppendBytes() - OPERATION_BYTES - 3 * JournalLimits.NAME_LENGTH;
+  }
+
+  @Override
   public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
     boolean asOwner = settings.fenceByRecovery();
     // The first step only reads the highest sequence number, which limits the deletion.

@@ -62,6 +62,10 @@ final class ChangeSender {
     return settings.maxCommandBytes() - JournalBatch.HEADER_BYTES;
   }
 
+  int maxAppendBytes() {
+    return settings.maxEventsCommandBytes() - JournalBatch.HEADER_BYTES;
+  }
+
   synchronized long waitingBytes() {
     return queue.bytes();
   }
@@ -173,12 +177,13 @@ final class ChangeSender {
       return ChangeFailures.invalid(change, e);
     }
     int bytes = change.operation.length;
-    if (bytes > maxOperationBytes()) {
+    int room = change.isAppend ? maxAppendBytes() : maxOperationBytes();
+    if (bytes > room) {
       return ChangeFailures.of(
           change,
           Reason.TOO_LARGE,
           "It has %d bytes, and at most %d fit. Write less at once, or raise max-command-bytes."
-              .formatted(bytes, maxOperationBytes()));
+              .formatted(bytes, room));
     }
     if (change.keyBytes > JournalLimits.KEY_BYTES) {
       return ChangeFailures.of(
@@ -255,7 +260,7 @@ final class ChangeSender {
    */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
-        && operations.get(0).length + CLOSE_BYTES <= maxOperationBytes()
+        && operations.get(0).length + CLOSE_BYTES <= maxAppendBytes()
         && batch.stream().noneMatch(change -> change.kind == PendingChange.Kind.LOCK);
   }
 

@@ -72,8 +72,14 @@ public interface JournalClient extends AutoCloseable {
   CompletionStage<Void> write(
       String persistenceId, long follows, List<EntityEvent> events, Executor afterBurst);
 
-  /** A write fits into a command if its {@link EntityEvent#sizeBound}s add up to at most this. */
+  /**
+   * Returns the limit on the payloads of one write. A write certainly fits into a command if its
+   * {@link EntityEvent#sizeBound}s add up to at most this.
+   */
   int maxWriteBytes();
+
+  /** Returns the limit on the encoded events of one write, including their manifests and tags. */
+  int maxEncodedWriteBytes();
 
   /**
    * Deletes the events up to and including a number. The highest sequence number is kept. It fails

@@ -8,7 +8,8 @@ import java.util.List;
  * The settings of a {@link JournalClient}.
  *
  * @param timeout how long a request, or each step of a multi-step request, is retried
- * @param maxCommandBytes the size of the largest command that the group accepts
+ * @param maxCommandBytes the size of the largest command, unless it is a single write of events
+ * @param maxEventsCommandBytes the size of the largest command that the group accepts
  * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail.
  *     Snapshot changes fail at half of this limit. A new snapshot is also rejected while the
  *     snapshots being saved add up to this size
@@ -18,6 +19,7 @@ import java.util.List;
 public record JournalClientSettings(
     Duration timeout,
     int maxCommandBytes,
+    int maxEventsCommandBytes,
     long maxWaitingBytes,
     int commandsInFlight,
     boolean fenceByRecovery) {
@@ -30,6 +32,22 @@ public record JournalClientSettings(
       throw new IllegalArgumentException("the journal's limits must be positive");
     }
     timeout = Collections.min(List.of(timeout, Duration.ofDays(30)));
+  }
+
+  /** Creates settings with the same limit for all commands. */
+  public JournalClientSettings(
+      Duration timeout,
+      int maxCommandBytes,
+      long maxWaitingBytes,
+      int commandsInFlight,
+      boolean fenceByRecovery) {
+    this(
+        timeout,
+        maxCommandBytes,
+        maxCommandBytes,
+        maxWaitingBytes,
+        commandsInFlight,
+        fenceByRecovery);
   }
 
   /** Returns the defaults for all other settings. */

@@ -12,9 +12,11 @@ import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.store.RocksStore;
 import io.pekkoraft.journal.store.SharedCache;
 import io.pekkoraft.log.NameRules;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checked settings below {@code pekko-raft.journal}. {@code reference.conf} explains each.
@@ -53,6 +55,18 @@ public record JournalConfiguration(
     }
   }
 
+  /** Logs a warning if this section of a read journal chooses the deprecated offsets. */
+  public static void warnOfTimestampOffsets(Config query) {
+    if (query.getString("offsets").equals("timestamp")) {
+      LoggerFactory.getLogger(JournalConfiguration.class)
+          .warn(
+              "pekko-raft.journal.query.offsets = timestamp is deprecated. The offset store of"
+                  + " R2DBC projections drops an entity's events silently after a gap in its"
+                  + " sequence numbers, or when ranges of slices are merged. Use sequence; see"
+                  + " docs/journal-queries.md.");
+    }
+  }
+
   /** RocksDB needs real files. On a simulated disk, a store in the heap takes its place. */
   public boolean usesRocksDb() {
     return storageProvider.equals(DirectoryStorageProvider.class.getName());
@@ -69,6 +83,7 @@ public record JournalConfiguration(
       throw new IllegalArgumentException(
           ROOT + "group and pekko-raft.coordination.group must be different names");
     }
+    warnOfTimestampOffsets(all.getConfig(ROOT + "query"));
     int inFlight = all.getInt(ROOT + "commands-in-flight");
     if (inFlight < 1) {
       throw new IllegalArgumentException(ROOT + "commands-in-flight must be at least 1");
@@ -78,6 +93,8 @@ public record JournalConfiguration(
         new JournalClientSettings(
             all.getDuration("pekko-raft.request-timeout"),
             node.protocol().maxCommandBytes(),
+            GroupPolicy.PARTITION.maxCommandBytes(
+                node.protocol().maxCommandBytes(), node.protocol().maxUncommittedBytes()),
             bytes(all, "max-waiting-bytes", partitions) / partitions,
             inFlight,
             all.getBoolean(ROOT + "fence-by-recovery")),

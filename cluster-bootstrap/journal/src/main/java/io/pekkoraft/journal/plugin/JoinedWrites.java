@@ -5,6 +5,7 @@ import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.FieldOutput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,12 +39,7 @@ final class JoinedWrites {
       bytes += event.sizeBound();
     }
     if (bytes > client.maxWriteBytes()) {
-      throw new JournalRequestException(
-          Reason.TOO_LARGE,
-          false,
-          ("The events of one write of '%s' take %d bytes, and the limit is %d. Persist fewer or"
-                  + " smaller events at once, or raise pekko-raft.max-command-bytes on all nodes.")
-              .formatted(id, bytes, client.maxWriteBytes()));
+      requireFits(client, id, events);
     }
     Write last = writes.isEmpty() ? null : writes.get(writes.size() - 1);
     if (last != null && last.id().equals(id) && bytesOfLast + bytes <= client.maxWriteBytes()) {
@@ -52,6 +48,31 @@ final class JoinedWrites {
     } else {
       writes.add(new Write(id, follows, new ArrayList<>(events)));
       bytesOfLast = bytes;
+    }
+  }
+
+  /** Counts the bytes exactly, which is needed only if their upper bound exceeds the limit. */
+  private static void requireFits(JournalClient client, String id, List<EntityEvent> events) {
+    long payloads = events.stream().mapToLong(event -> event.payload().bytes().length).sum();
+    requireAtMost(client.maxWriteBytes(), payloads, id, "");
+    long encoded = 0;
+    for (EntityEvent event : events) {
+      FieldOutput out = new FieldOutput(event.sizeBound());
+      event.write(out);
+      encoded += out.toBytes().length;
+    }
+    requireAtMost(
+        client.maxEncodedWriteBytes(), encoded, id, " with their headers, manifests and tags");
+  }
+
+  private static void requireAtMost(int limit, long bytes, String id, String including) {
+    if (bytes > limit) {
+      throw new JournalRequestException(
+          Reason.TOO_LARGE,
+          false,
+          ("The events of one write of '%s' take %d bytes%s, and the limit is %d. Persist fewer or"
+                  + " smaller events at once, or raise pekko-raft.max-command-bytes on all nodes.")
+              .formatted(id, bytes, including, limit));
     }
   }
 

@@ -2,8 +2,8 @@ package io.pekkoraft.journal.query;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.pekkoraft.journal.group.JournalConfiguration;
 import java.time.Duration;
-import org.slf4j.LoggerFactory;
 
 /** The section {@code pekko-raft.journal.query}, or a copy of it. */
 record QuerySettings(
@@ -17,14 +17,7 @@ record QuerySettings(
           case "timestamp" -> OffsetFormat.TIMESTAMP;
           default -> throw bad(section, "offsets", "it must be sequence or timestamp");
         };
-    if (offsets == OffsetFormat.TIMESTAMP) {
-      LoggerFactory.getLogger(QuerySettings.class)
-          .warn(
-              "{}.offsets = timestamp is deprecated. The offset store of R2DBC projections drops"
-                  + " an entity's events silently after a gap in its sequence numbers, or"
-                  + " when ranges of slices are merged. Use sequence; see docs/journal-queries.md.",
-              PATH);
-    }
+    JournalConfiguration.warnOfTimestampOffsets(section);
     Duration pause = section.getDuration("pause-after-empty-read");
     if (pause.isNegative() || pause.compareTo(Duration.ofMinutes(1)) > 0) {
       throw bad(section, "pause-after-empty-read", "it must be from 0 to 1 minute");
