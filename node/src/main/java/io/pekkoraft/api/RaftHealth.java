@@ -25,6 +25,9 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
   /** The phrase by which a status reports that snapshots fail. */
   private static final String UNWRITABLE = "no snapshot can be written";
 
+  /** The phrase by which a status reports that the other members contradict its results. */
+  private static final String OUTVOTED = "on which a majority agrees";
+
   /** Alive and ready. This is also the health of a process without members. */
   public static final RaftHealth GOOD = new RaftHealth(true, true, "");
 
@@ -44,7 +47,10 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     boolean serves =
         status.role() == RaftStatus.Role.LEADER
             || (status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null);
-    if (!serves || status.removed() || status.stopped() != null) {
+    if (!serves
+        || status.removed()
+        || status.stopped() != null
+        || status.reason().contains(OUTVOTED)) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
     }
     if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {

@@ -10,6 +10,8 @@ import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
@@ -244,6 +246,29 @@ final class ReplicationSerializers {
       long knownStart = Fields.readCounter(input, "known start");
       long ownStart = Fields.readCounter(input, "own start");
       return new Acknowledged(term, promised, committed, knownStart, ownStart);
+    }
+  }
+
+  /** Layout: the components of {@link Outvoted} in their order. */
+  static final class OfOutvoted extends MessageSerializer<Outvoted> {
+    @Override
+    void write(Output output, Outvoted verdict) {
+      Fields.writeCounter(output, "term", verdict.term());
+      Fields.writeCounter(output, "difference", verdict.index());
+      Fields.writeCount(output, "majority", verdict.majority().size(), Limits.MAX_MEMBERS);
+      verdict.majority().forEach(member -> LogValues.writeNode(output, member));
+    }
+
+    @Override
+    Outvoted read(Input input) {
+      long term = Fields.readCounter(input, "term");
+      long index = Fields.readCounter(input, "difference");
+      int count = Fields.readCount(input, "majority", Limits.MAX_MEMBERS, 1);
+      List<NodeId> majority = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        majority.add(LogValues.readNode(input));
+      }
+      return new Outvoted(term, index, majority);
     }
   }
 }

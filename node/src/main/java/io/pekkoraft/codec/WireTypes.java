@@ -9,6 +9,7 @@ import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
@@ -74,6 +75,7 @@ final class WireTypes {
 
     register(kryo, 44, Sleep.class, new SleepSerializers.OfSleep());
     register(kryo, 45, WakeUp.class, new SleepSerializers.OfWakeUp());
+    register(kryo, 47, Outvoted.class, new ReplicationSerializers.OfOutvoted());
 
     register(kryo, 48, Outcome.Committed.class, new OutcomeSerializers.OfCommitted());
     register(kryo, 49, Outcome.NotLeader.class, new OutcomeSerializers.OfNotLeader());

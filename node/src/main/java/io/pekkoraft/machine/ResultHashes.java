@@ -22,6 +22,11 @@ public final class ResultHashes {
   private static final int KEPT = 4 * BLOCK;
   private static final int FACTOR = 0x9E3779B1;
 
+  /** {@link io.pekkoraft.api.RaftHealth} looks for the first words of this text. */
+  private static final String CONSEQUENCE =
+      ", on which a majority agrees. It neither leads nor answers reads: fix the state machine, and"
+          + " give this member an empty data directory";
+
   /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */
   private int[] hashes = new int[0];
 
@@ -36,6 +41,7 @@ public final class ResultHashes {
   private int sinceBlock;
   private long differsAt;
   private @Nullable NodeId differsFrom;
+  private List<NodeId> outvotedBy = List.of();
 
   public void applied(NodeCommand.Applied applied) {
     int[] results = applied.results();
@@ -45,6 +51,7 @@ public final class ResultHashes {
       sinceBlockBefore = 0;
       sinceBlock = 0;
       differsAt = 0;
+      outvotedBy = List.of();
       return;
     }
     if (hashes.length < KEPT && applied.index() >= hashes.length) {
@@ -143,16 +150,38 @@ public final class ResultHashes {
     return differsAt != 0;
   }
 
-  /** Returns the first index whose result is known to differ from this leader's, or 0. */
+  /**
+   * Returns the first index whose result is known to differ from this leader's, or 0. An outvoted
+   * member reports its difference to every leader.
+   */
   public long differsAt(NodeId leader) {
-    return leader.equals(differsFrom) ? differsAt : 0;
+    return isOutvoted() || leader.equals(differsFrom) ? differsAt : 0;
+  }
+
+  /** Records that these voters agree on another result. This lasts until the state is restored. */
+  public void outvote(long index, List<NodeId> majority) {
+    differsAt = index;
+    differsFrom = majority.get(0);
+    outvotedBy = majority;
+  }
+
+  public void liftVerdict() {
+    outvotedBy = List.of();
+  }
+
+  public boolean isOutvoted() {
+    return !outvotedBy.isEmpty();
+  }
+
+  public List<NodeId> outvotedBy() {
+    return outvotedBy;
   }
 
   /** Describes the divergence, or returns an empty string if there is none. */
   public String trouble() {
     return differsAt == 0
         ? ""
-        : "from entry %d on, this member's state machine has produced other results than that of %s"
-            .formatted(differsAt, differsFrom);
+        : "from entry %d on, this member's state machine has produced other results than that of %s%s"
+            .formatted(differsAt, differsFrom, isOutvoted() ? CONSEQUENCE : "");
   }
 }

@@ -37,7 +37,10 @@ public enum Feature {
    * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the snapshots taken
    * after it.
    */
-  KEY_LIMIT(6);
+  KEY_LIMIT(6),
+
+  /** {@link Outvoted}. */
+  OUTVOTING(8);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

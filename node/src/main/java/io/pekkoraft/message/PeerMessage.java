@@ -117,6 +117,11 @@ public sealed interface PeerMessage extends Carried {
       throw new UnsupportedOperationException(
           getClass().getName() + " cannot handle " + resignation);
     }
+
+    @InternalApi
+    default R onOutvoted(Outvoted verdict) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + verdict);
+    }
   }
 
   // --- the Raft paper: Figures 2 and 13
@@ -803,10 +808,10 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages for putting an idle group to sleep, for waking it, and for a leader's resignation.
-   * The cases are internal, and a later release may have more.
+   * The messages for putting an idle group to sleep, for waking it, for a leader's resignation, and
+   * about different results. The cases are internal, and a later release may have more.
    */
-  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, Resignation {
+  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, Outvoted, Resignation {
     @Override
     default <R> R accept(Visitor<R> visitor) {
       return visitor.onSleep(this);

@@ -2,6 +2,7 @@ package io.pekkoraft.observe;
 
 import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.AboutSleep;
@@ -63,7 +64,8 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     "SnapshotWanted",
     "SnapshotPart",
     "Sleep",
-    "WakeUp"
+    "WakeUp",
+    "Outvoted"
   };
 
   int kind;
@@ -182,6 +184,11 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   @Override
   public Boolean onSleep(AboutSleep m) {
     return m instanceof Sleep sleep ? set(24, 0, sleep.sentNanos(), 0) : set(25, 0, 0, 0);
+  }
+
+  @Override
+  public Boolean onOutvoted(Outvoted m) {
+    return set(26, m.index(), 0, m.majority().size());
   }
 
   @Override

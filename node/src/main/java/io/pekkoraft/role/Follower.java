@@ -270,7 +270,7 @@ public final class Follower extends Role {
       node.arm(Timeout.ELECTION, extraNanos);
       return this;
     }
-    if (!subsystems.ownMembership.mayStand()) {
+    if (!subsystems.ownMembership.mayStand() || subsystems.results.yieldsElection()) {
       return keepWaiting();
     }
     if (!node.takeElectionTurn()) {

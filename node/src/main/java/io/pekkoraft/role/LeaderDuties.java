@@ -125,6 +125,7 @@ final class LeaderDuties {
   private void carryOutEffects() {
     Applying applying = subsystems.applying;
     if (effectIndex > 0
+        && !parts.replication.resultVote().isLeaderOutvoted()
         && !applying.isReplaying(applying.handedIndex())
         && parts.epoch.releasesEffects()) {
       node.carryOutEffects();

@@ -5,6 +5,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.AboutSleep;
@@ -106,6 +107,12 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   @Override
   public Role onHeartbeatReply(HeartbeatReply reply) {
     return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
+  }
+
+  @Override
+  public Role onOutvoted(Outvoted verdict) {
+    role.subsystems.results.onVerdict(from(), verdict);
+    return role;
   }
 
   /** A {@code WakeUp} needs no handler, because its arrival has already woken the member. */

@@ -98,7 +98,7 @@ public final class Subsystems {
     rounds = new ElectionRounds(node);
     lateLeader =
         new LateLeaderWatch(node, () -> ownMembership.mayStand() && stalls.canVoteInTime());
-    reads = new Reads(node, ports, applying);
+    reads = new Reads(node, ports, applying, results.hashes());
     autopilot = new Autopilot(node);
     sleeping = new Sleeping(node, reads);
   }

@@ -42,7 +42,9 @@ class DifferentStateTest {
         .isEqualTo(
             "from entry 1024 on, this member's state machine has produced other results than that"
                 + " of "
-                + leader);
+                + leader
+                + ", on which a majority agrees. It neither leads nor answers reads: fix the state"
+                + " machine, and give this member an empty data directory");
     assertThat(cluster.status(leader).progress())
         .allMatch(member -> member.differsAt() == (member.member().value().equals(odd) ? 1024 : 0));
     assertThat(cluster.status(leader).reason()).isEmpty();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.NodeId;
@@ -16,6 +19,8 @@ import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -24,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -244,6 +250,113 @@ final class LossyStateTest {
       assertThatThrownBy(() -> ask(group, "a", new Join("tea", "zoe")))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll("Lines.lists[*]", "Join");
+    }
+  }
+
+  private static ReadOutcome readAt(ThreeMembers group, String at) {
+    return group.ask(
+        at, member -> member.read(new byte[1], ReadConsistency.local(), ThreeMembers.TIMEOUT));
+  }
+
+  private static void assertOutvoted(ThreeMembers group, String at) {
+    assertThat(leader(group)).isNotEqualTo(at);
+    assertThat(readAt(group, at).toString()).contains("MemberFailed", "a majority agrees");
+    assertThat(group.cluster.names())
+        .filteredOn(one -> !RaftHealth.of(group.status(one)).ready())
+        .containsExactly(at);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
+  void an_outvoted_follower_neither_leads_nor_answers_reads(String config) {
+    try (ThreeMembers group = asInProduction(config)) {
+      String restored = restoredFollower(group);
+      ask(group, leader(group), new Serve());
+      group.cluster.elapse(Duration.ofMillis(500));
+
+      for (String next : NAMES.subList(1, NAMES.size())) {
+        long term = group.status(restored).term();
+        transfer(group, restored);
+        assertThat(group.status(restored).term()).isEqualTo(term);
+        assertOutvoted(group, restored);
+
+        String lost = leader(group);
+        group.cluster.isolate(lost);
+        group.cluster.elapse(Duration.ofSeconds(4));
+        assertThat(ask(group, restored, new Serve())).isEqualTo(next);
+        group.cluster.heal();
+        group.cluster.elapse(Duration.ofSeconds(2));
+      }
+    }
+  }
+
+  @Test
+  void an_outvoted_leader_hands_over() {
+    try (ThreeMembers group = asInProduction("")) {
+      String restored = restoredFollower(group);
+      transfer(group, restored);
+      ask(group, restored, new Serve());
+      group.cluster.elapse(Duration.ofSeconds(1));
+
+      assertOutvoted(group, restored);
+      assertThat(ask(group, restored, new Serve())).isEqualTo("ann");
+    }
+  }
+
+  @Test
+  void an_outvoted_member_with_the_longest_log_passes_it_on_and_confirms_nothing() {
+    try (ThreeMembers group = asInProduction("")) {
+      String restored = restoredFollower(group);
+      String leader = leader(group);
+      ask(group, leader, new Serve());
+      group.cluster.elapse(Duration.ofMillis(500));
+      group.cluster.cut(leader, group.cluster.others(leader, restored).get(0));
+      ask(group, leader, new Serve());
+      group.cluster.crash(leader);
+      group.cluster.elapse(Duration.ofSeconds(1));
+
+      for (String next : NAMES.subList(2, NAMES.size())) {
+        assertThat(ask(group, restored, new Serve())).isEqualTo(next);
+      }
+    }
+  }
+
+  /** Returns the byte of the command at its own position, so a test chooses who agrees. */
+  private record Picker(int position) implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return new byte[] {command[position]};
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) {}
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  @Test
+  void all_members_serve_and_lead_once_no_majority_agrees() {
+    AtomicInteger started = new AtomicInteger();
+    var pickers =
+        ApplicationTestKit.of(
+            system ->
+                PekkoRaft.get(system)
+                    .start(ThreeMembers.GROUP, new Picker(started.getAndIncrement())));
+    try (ThreeMembers group = new ThreeMembers(pickers.toleratingLossyStates())) {
+      group.ask("a", member -> member.propose(new byte[] {1, 1, 2}, ThreeMembers.TIMEOUT));
+      group.cluster.elapse(Duration.ofSeconds(1));
+      assertOutvoted(group, "c");
+
+      for (String next : group.cluster.names()) {
+        group.ask("a", member -> member.propose(new byte[] {1, 2, 3}, ThreeMembers.TIMEOUT));
+        group.cluster.elapse(Duration.ofSeconds(1));
+        transfer(group, next);
+        group.cluster.elapse(Duration.ofSeconds(1));
+
+        assertThat(leader(group)).isEqualTo(next);
+        assertThat(group.cluster.names()).allMatch(at -> RaftHealth.of(group.status(at)).ready());
+      }
     }
   }
 }

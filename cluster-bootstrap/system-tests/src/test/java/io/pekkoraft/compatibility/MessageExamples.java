@@ -17,6 +17,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
@@ -176,6 +177,8 @@ final class MessageExamples {
     examples.put("no-snapshot-yet", SnapshotPart.none(8));
     examples.put("sleep", new Sleep(8, -5, List.of(NodeId.of("node-3"))));
     examples.put("resignation", new Resignation(8));
+    examples.put(
+        "outvoted", new Outvoted(8, 300, List.of(NodeId.of("node-1"), NodeId.of("node-3"))));
     examples.put("wake-up", new WakeUp(8));
     return examples;
   }

@@ -5,6 +5,7 @@ import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects commands whose results on this member differ from those on the leader. */
 public final class ResultCheck {
+  /** For this many election timeouts, an outvoted member leaves an election to the others. */
+  private static final int YIELD_ELECTION_TIMEOUTS = 4;
+
   private final NodeContext node;
   private final ResultHashes hashes = new ResultHashes();
 
@@ -62,6 +66,25 @@ public final class ResultCheck {
     } else if (PeerCheck.namesBootId(header)) { // else the leader may assume outdated features
       compareSingles(new LeaderResults(leader, heartbeat), 0);
     }
+  }
+
+  /** Accepts the leader's verdict, unless the state has been restored since the difference. */
+  public void onVerdict(NodeId leader, Outvoted verdict) {
+    if (verdict.majority().isEmpty()) {
+      hashes.liftVerdict();
+    } else if (hashes.differs() && verdict.index() == hashes.differsAt(leader)) {
+      hashes.outvote(verdict.index(), verdict.majority());
+    }
+  }
+
+  /**
+   * Returns whether this member waits for another one to be elected. An outvoted member has to
+   * stand in the end, because it may be the only one that has the whole log.
+   */
+  public boolean yieldsElection() {
+    long silentNanos = node.monotonicNanos() - node.contact().atNanos();
+    return hashes.isOutvoted()
+        && silentNanos < YIELD_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
   }
 
   private void compareSingles(LeaderResults told, long after) {

@@ -56,7 +56,8 @@ public final class LeadershipTransfer {
     this.leadership = leadership;
     this.resume = resume;
     this.successors = new Successors(node, replication);
-    this.stalled = new StalledLeader(node, applying, stalls, successors, this);
+    this.stalled =
+        new StalledLeader(node, applying, stalls, replication.resultVote(), successors, this);
   }
 
   /** Resumes the requests that were waiting for a leader when this member was elected. */

@@ -4,6 +4,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.replication.ResultVote;
 import io.pekkoraft.role.snapshot.StallDetector;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +19,14 @@ final class StalledLeader {
   private final NodeContext node;
   private final Applying applying;
   private final StallDetector stalls;
+  private final ResultVote results;
   private final Successors successors;
   private final LeadershipTransfer transfer;
   private @Nullable Long triedNanos;
 
   /**
-   * The last log index when damage to the store was found, or 0. A successor must have applied it.
+   * The last log index when the state was found damaged or outvoted, or 0. A successor must have
+   * applied it.
    */
   private long damageSeenAt;
 
@@ -31,11 +34,13 @@ final class StalledLeader {
       NodeContext node,
       Applying applying,
       StallDetector stalls,
+      ResultVote results,
       Successors successors,
       LeadershipTransfer transfer) {
     this.node = node;
     this.applying = applying;
     this.stalls = stalls;
+    this.results = results;
     this.successors = successors;
     this.transfer = transfer;
   }
@@ -51,7 +56,7 @@ final class StalledLeader {
     boolean disk = stalls.diskHangs();
     StoppedApplying stopped = applying.stopped();
     if (!disk && stopped == null && !stalls.stateMachineHangs()) {
-      if (applying.isDamaged()) {
+      if (applying.isDamaged() || results.isLeaderOutvoted()) {
         makeWayForRepair();
       } else {
         triedNanos = null;
@@ -78,8 +83,8 @@ final class StalledLeader {
   }
 
   /**
-   * Transfers the leadership so that this member can replace its damaged store. Only a follower can
-   * fetch a snapshot from a voter.
+   * Transfers the leadership because this member is outvoted, or has to replace its damaged store.
+   * Only a follower can fetch a snapshot from a voter.
    */
   private void makeWayForRepair() {
     if (damageSeenAt == 0) {

@@ -72,6 +72,9 @@ final class Successors {
     if (progress.isWitness()) {
       return id + " is a witness: it has no commands, and cannot lead";
     }
+    if (!replication.resultVote().mayLead(progress)) {
+      return id + " has produced other results than the other members";
+    }
     long quietNanos = progress.quietNanos(node.monotonicNanos());
     if (quietNanos >= node.settings().electionTimeoutNanos()) {
       return id + " has not answered for an election timeout";

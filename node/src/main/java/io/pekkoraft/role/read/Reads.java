@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
@@ -25,15 +26,17 @@ public final class Reads {
 
   private final NodePorts ports;
   private final Applying applying;
+  private final ResultHashes results;
   private final Freshness handedFreshness;
   private final Freshness appliedFreshness;
 
   /** The reads by read index, each list in order of arrival. No list is empty. */
   private final NavigableMap<Long, List<ReadRequest>> waiting = new TreeMap<>();
 
-  public Reads(NodeContext node, NodePorts ports, Applying applying) {
+  public Reads(NodeContext node, NodePorts ports, Applying applying, ResultHashes results) {
     this.ports = ports;
     this.applying = applying;
+    this.results = results;
     this.handedFreshness = new Freshness(node, applying::handedIndex);
     this.appliedFreshness = new Freshness(node, applying::appliedIndex);
   }
@@ -107,6 +110,10 @@ public final class Reads {
     StoppedApplying stopped = applying.stopped();
     if (stopped != null) {
       refuseAll(new Outcome.MemberFailed(stopped.toString()));
+      return;
+    }
+    if (results.isOutvoted()) {
+      refuseAll(new Outcome.MemberFailed(results.trouble()));
       return;
     }
     long handed = applying.handedIndex();

@@ -61,6 +61,9 @@ public final class CommandAdmission {
     if (stopped != null) {
       return new Outcome.MemberFailed(stopped.toString());
     }
+    if (replication.resultVote().isLeaderOutvoted()) {
+      return new Outcome.NoLeader("the leader has other results than the majority, and hands over");
+    }
     RoleSettings settings = node.settings();
     int bytes = LogClock.payloadBytes(request);
     if (bytes > settings.maxCommandBytes()) {

@@ -60,6 +60,7 @@ final class HeartbeatSender {
         node.send(progress.follower, new OtherLife(node.state().term()));
       }
       node.send(progress.follower, heartbeat(progress, now));
+      replication.resultVote().tell(progress);
       progress.beat(now);
       SnapshotDelivery delivery = progress.delivery();
       if (delivery != null) {
@@ -168,5 +169,6 @@ final class HeartbeatSender {
       node.observer().resultsDiffer(reply.differsAt(), progress.follower);
     }
     progress.differsAt(reply.differsAt());
+    progress.resultHash(reply.resultHash());
   }
 }

@@ -44,6 +44,9 @@ public final class Progress {
 
   private long differsAt;
 
+  /** The cumulative hash of the results up to {@link #appliedIndex}, or 0 if there is none. */
+  private int resultHash;
+
   /**
    * Whether each result's hash must be sent, because one side has no cumulative hash to compare.
    */
@@ -292,6 +295,14 @@ public final class Progress {
   /** Returns the first index at which the follower reports a different result, or 0. */
   public long differsAt() {
     return differsAt;
+  }
+
+  int resultHash() {
+    return resultHash;
+  }
+
+  void resultHash(int hash) {
+    resultHash = hash;
   }
 
   void differsAt(long index) {

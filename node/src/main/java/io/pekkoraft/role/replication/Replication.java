@@ -44,6 +44,7 @@ public final class Replication {
   private final StoredLogSender storedLog;
   private final SnapshotSender snapshots;
   private final WitnessLimit witnessLimit;
+  private final ResultVote resultVote;
 
   /** The slices that were just sent, cached for other followers at the same index. */
   private final List<EntrySlice> runs = new ArrayList<>();
@@ -69,6 +70,7 @@ public final class Replication {
     this.storedLog = new StoredLogSender(node, compaction, this);
     this.snapshots = new SnapshotSender(node, compaction, clock, this);
     this.witnessLimit = new WitnessLimit(node, stalls, this);
+    this.resultVote = new ResultVote(node, results, followers);
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
     updateFollowers(nextIndex);
@@ -163,6 +165,10 @@ public final class Replication {
 
   long sharedIndex() {
     return compaction.absent().sharedIndex();
+  }
+
+  public ResultVote resultVote() {
+    return resultVote;
   }
 
   public List<Progress> followers() {
@@ -350,6 +356,7 @@ public final class Replication {
           progress.version(reply.version());
           heartbeats.compareResults(progress, reply);
           progress.snapshotIndex(reply.snapshotIndex());
+          resultVote.judgeLeader(progress);
           if (progress.needsResend(reply.sentNanos(), reply.lastIndex())) {
             progress.probeAt(
                 progress.mode() == Progress.Mode.PROBE

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.AboutSnapshots;
@@ -207,5 +208,10 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
   @Override
   public PeerMessage onResignation(Resignation resignation) {
     return new Resignation(term);
+  }
+
+  @Override
+  public PeerMessage onOutvoted(Outvoted verdict) {
+    return new Outvoted(term, verdict.index(), verdict.majority());
   }
 }

@@ -8,6 +8,7 @@ import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -176,6 +177,9 @@ public final class MessageDescriptions {
               .field("of bytes", m -> length(m.snapshot())),
           request(Sleep.class, "sleep", "other"),
           request(WakeUp.class, "wake up", "other"),
+          request(Outvoted.class, "outvoted", "other")
+              .field("index", Outvoted::index, INDEX)
+              .field("majority", verdict -> verdict.majority().size()),
           request(Resignation.class, "resign", "other"));
 
   /** The kinds of messages, as a {@link Recording} needs them. */

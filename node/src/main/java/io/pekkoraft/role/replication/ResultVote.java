@@ -1,0 +1,113 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.Outvoted;
+import io.pekkoraft.role.context.NodeContext;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides at the leader which members are <em>outvoted</em>: their results differ from those on
+ * which a majority of the voters agrees. Such a member answers no reads, and hands over a
+ * leadership that it gets. It still votes and stores the log.
+ *
+ * <p>A verdict needs evidence of agreement. So if the results differ on all members, for example by
+ * a timestamp, all go on serving. A verdict that rested on a chance agreement is lifted as soon as
+ * those members differ too.
+ */
+public final class ResultVote {
+  private final NodeContext node;
+  private final ResultHashes results;
+  private final List<Progress> followers;
+
+  ResultVote(NodeContext node, ResultHashes results, List<Progress> followers) {
+    this.node = node;
+    this.results = results;
+    this.followers = followers;
+  }
+
+  /** Sends the verdict to a follower that reports a difference. Called at each heartbeat. */
+  void tell(Progress follower) {
+    long index = follower.differsAt();
+    if (index == 0
+        || results.isOutvoted()
+        || !node.isUnderstoodBy(follower.follower, Feature.OUTVOTING)) {
+      return;
+    }
+    List<NodeId> agreeing = leaderAnd(other -> agreesAt(other, index));
+    if (isMajority(agreeing)) {
+      node.send(follower.follower, new Outvoted(node.state().term(), index, agreeing));
+    } else if (!mayMajorityAgree()) {
+      node.send(follower.follower, new Outvoted(node.state().term(), index, List.of()));
+    }
+  }
+
+  /** A follower that has recently restored a snapshot has not compared the entries in it. */
+  private static boolean agreesAt(Progress follower, long index) {
+    return follower.differsAt() == 0
+        && follower.differsBy() == 0
+        && follower.agreedIndex() >= index
+        && (follower.resultHash() != 0 || follower.snapshotIndex() < index);
+  }
+
+  private boolean mayMajorityAgree() {
+    return isMajority(leaderAnd(follower -> follower.differsAt() == 0));
+  }
+
+  /** Checks whether a majority shares the results of a follower that has just replied. */
+  void judgeLeader(Progress follower) {
+    if (results.isOutvoted() && !isMajority(results.outvotedBy())) {
+      results.liftVerdict(); // the voters have changed, so there may be no successor
+    }
+    int hash = follower.resultHash();
+    long index = follower.appliedIndex();
+    if (follower.differsAt() == 0
+        || hash == 0
+        || index > results.newest()
+        || hash == results.hashAt(index)) {
+      return;
+    }
+    List<NodeId> agreeing =
+        voters(
+                other ->
+                    other.appliedIndex() == index
+                        && other.resultHash() == hash
+                        && other.differsAt() != 0)
+            .toList();
+    if (isMajority(agreeing)) {
+      results.outvote(follower.differsAt(), agreeing);
+    }
+  }
+
+  /**
+   * Returns whether a follower may get the leadership. A follower with a difference is refused
+   * while its verdict is open, because an earlier leader may have found it outvoted.
+   */
+  public boolean mayLead(Progress follower) {
+    return results.isOutvoted()
+        ? results.outvotedBy().contains(follower.follower)
+        : follower.differsAt() == 0 || !mayMajorityAgree();
+  }
+
+  public boolean isLeaderOutvoted() {
+    return results.isOutvoted();
+  }
+
+  private List<NodeId> leaderAnd(Predicate<Progress> chosen) {
+    return Stream.concat(Stream.of(node.self()), voters(chosen)).toList();
+  }
+
+  private Stream<NodeId> voters(Predicate<Progress> chosen) {
+    return followers.stream()
+        .filter(follower -> !follower.isWitness() && chosen.test(follower))
+        .map(follower -> follower.follower)
+        .filter(node.state().configuration()::isVoter);
+  }
+
+  private boolean isMajority(List<NodeId> members) {
+    return node.state().configuration().isMajority(members::contains);
+  }
+}
