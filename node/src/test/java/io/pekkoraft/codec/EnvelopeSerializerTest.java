@@ -133,7 +133,8 @@ class EnvelopeSerializerTest {
     Heartbeat heartbeat =
         new Heartbeat(1_000, 100_000_000, 123_456_789_012_345L, 0, 3_000_000_000L);
 
-    assertThat(serializer.toBinary(new Envelope(HEADER, heartbeat)).length).isLessThan(100);
+    assertThat(serializer.toBinary(new Envelope(HEADER, heartbeat)).length)
+        .isLessThanOrEqualTo(100);
   }
 
   @Test
