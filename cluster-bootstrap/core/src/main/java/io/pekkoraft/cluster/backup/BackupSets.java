@@ -6,6 +6,7 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.PosixSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -62,6 +63,9 @@ public final class BackupSets {
         sets.finished.add(BackupSet.read(set));
       } catch (NoSuchFileException noManifest) {
         sets.unfinished.add(set);
+      } catch (AccessDeniedException denied) {
+        sets.unreadable.put(
+            set, set + " cannot be read by this user. Run the command as its owner, or as root");
       } catch (IOException damaged) {
         sets.unreadable.put(set, Steps.text(damaged));
       }

@@ -137,7 +137,13 @@ public final class DataDirectory implements AutoCloseable {
           directory,
           "is in use by another process. Stop that process, or choose another" + " data directory");
     } catch (AccessDeniedException denied) {
-      throw refuse(directory, "cannot be used: no permission for " + denied.getFile());
+      throw refuse(
+          directory,
+          "cannot be used: no permission for "
+              + denied.getFile()
+              + ". Make the node's user the owner by running this as root: chown -R USER '"
+              + directory
+              + "'");
     } catch (IOException failed) {
       throw refuse(directory, "cannot be used: " + failed);
     }

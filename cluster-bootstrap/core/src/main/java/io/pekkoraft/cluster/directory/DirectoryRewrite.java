@@ -107,6 +107,7 @@ public final class DirectoryRewrite {
     }
     Path kept = kept();
     writing.write(unfinished);
+    FileOwner.copy(directory, unfinished);
     if (isVolume) {
       VolumeSwap.exchange(directory);
       return;
@@ -144,6 +145,7 @@ public final class DirectoryRewrite {
       try (OfflineLog log = OfflineLog.create(data.path().resolve(StoreDirectories.JOURNAL))) {
         content.write(data, log);
       }
+      FileOwner.copy(data.path(), data.path());
       data.files().delete(MARK);
       data.files().syncDirectory();
     } catch (IOException failed) {

@@ -41,7 +41,7 @@ public final class LocalDirectory {
           StoreDirectories.DESCRIPTORS);
 
   /** Exists in the root of a new file system. */
-  private static final String LOST_AND_FOUND = "lost+found";
+  static final String LOST_AND_FOUND = "lost+found";
 
   /** The files that may exist before IDENTITY has been written. */
   private static final Set<String> MAY_PRECEDE_IDENTITY =

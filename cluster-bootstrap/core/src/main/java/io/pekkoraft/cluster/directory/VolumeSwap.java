@@ -48,6 +48,7 @@ public final class VolumeSwap {
    */
   static void exchange(Path directory) throws IOException {
     DirectoryStorage.createDirectory(directory.resolve(LEAVING));
+    FileOwner.copy(directory, directory.resolve(LEAVING)); // the node may have to finish
     finish(directory);
   }
 

@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -191,5 +193,28 @@ class DirectoryRewriteTest {
 
     assertThat(names(target)).containsOnly("IDENTITY", "journal", "lock", "new", "kept-1");
     assertThat(names(target.resolve("kept-1"))).containsOnly("IDENTITY", "journal", "old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"filled", "renamed", "volume"})
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void files_that_root_writes_belong_to_the_owner_of_the_directory(String way) throws IOException {
+    Files.createDirectory(target);
+    Files.setAttribute(target, "unix:uid", 1500);
+    Files.setAttribute(target, "unix:gid", 1600);
+
+    write(NO_GROUP);
+    if (!way.equals("filled")) {
+      new DirectoryRewrite(target, way.equals("volume"))
+          .replace(into -> DirectoryRewrite.write(into, "shop", NodeId.of("a"), () -> 2, NO_GROUP));
+    }
+
+    try (Stream<Path> files = Files.walk(target)) {
+      for (Path file : files.toList()) {
+        assertThat(Files.readAttributes(file, "unix:uid,gid"))
+            .as("%s", file)
+            .isEqualTo(Map.of("uid", 1500, "gid", 1600));
+      }
+    }
   }
 }

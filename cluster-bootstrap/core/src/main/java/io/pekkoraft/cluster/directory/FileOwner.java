@@ -1,0 +1,50 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.persistence.file.PosixSupport;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+
+/** Keeps a data directory usable for its node when another user, such as root, writes into it. */
+final class FileOwner {
+  private FileOwner() {}
+
+  /**
+   * Gives a tree the owner and group of a data directory, if that directory exists. Symbolic links
+   * are not followed. Blocks.
+   */
+  static void copy(Path dataDirectory, Path tree) throws IOException {
+    if (PosixSupport.isPresent(dataDirectory) && Files.exists(dataDirectory)) {
+      give(tree, Files.readAttributes(dataDirectory, PosixFileAttributes.class));
+    }
+  }
+
+  private static void give(Path file, PosixFileAttributes wanted) throws IOException {
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    PosixFileAttributes present = view.readAttributes();
+    // A directory comes after its content, so that the new owner cannot exchange files meanwhile.
+    if (present.isDirectory()) {
+      try (DirectoryStream<Path> children =
+          Files.newDirectoryStream(file, child -> !child.endsWith(LocalDirectory.LOST_AND_FOUND))) {
+        for (Path child : children) {
+          give(child, wanted);
+        }
+      }
+    }
+    if (!present.owner().equals(wanted.owner())) {
+      try {
+        view.setOwner(wanted.owner());
+        view.setGroup(wanted.group());
+      } catch (FileSystemException notRoot) {
+        // Only root may give files away. Other users write to a volume that they share by its
+        // group.
+      }
+    }
+  }
+}
