@@ -2,6 +2,7 @@ package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.Printable;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -61,7 +62,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
           "the command at index {} cannot be read, and is passed over. Take a snapshot on every"
               + " member before you upgrade the codec, or the members may diverge: {}",
           context.index(),
-          e.toString());
+          Printable.of(e));
       return TypedAnswers.UNREADABLE.clone();
     }
     A answer = onCommand(context, read);
@@ -69,7 +70,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       return TypedAnswers.of(codecs.answers().toBytes(answer));
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      LOG.warn("the answer at index {} cannot be written: {}", context.index(), e.toString());
+      LOG.warn("the answer at index {} cannot be written: {}", context.index(), Printable.of(e));
       return TypedAnswers.UNWRITABLE.clone();
     }
   }

@@ -2,6 +2,7 @@ package io.pekkoraft.observe;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
@@ -100,7 +101,7 @@ public final class GroupLogs implements Extension {
     logger
         .atLevel(cause != null || admits(level, group, line) ? level : Level.DEBUG)
         .setCause(cause)
-        .log("{}", line);
+        .log("{}", Printable.of(line));
   }
 
   private synchronized boolean admits(Level level, String group, String line) {
@@ -134,6 +135,6 @@ public final class GroupLogs implements Extension {
             period.lowered.size(),
             GroupNames.brief(period.lowered),
             LIMIT,
-            period.lastLine);
+            Printable.of(period.lastLine));
   }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.VaryingResults;
@@ -290,7 +291,7 @@ final class ReplicatedMachine<S>
     try {
       return ReplyLayout.replied(values.write("the reply", reply));
     } catch (UnserializableException e) {
-      LOG.warn("'{}': {}", name, e.getMessage());
+      LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
       return ReplyLayout.noReply(String.valueOf(e.getMessage()));
     }
   }

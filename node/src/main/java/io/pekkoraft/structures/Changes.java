@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.log.Printable;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,7 @@ public final class Changes {
     try {
       interest.wake.run();
     } catch (RuntimeException e) {
-      LOG.error("a waiter for changes of '{}' has failed", interest.prefix, e);
+      LOG.error("a waiter for changes of '{}' has failed", Printable.of(interest.prefix), e);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.structures;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.List;
@@ -137,7 +138,7 @@ public final class LeaderLatch implements AutoCloseable {
             LOG.error(
                 "The listener of the latch '{}' threw in {}(). This process does not lead, and"
                     + " stands for election again.",
-                lock.name(),
+                Printable.of(lock.name()),
                 method,
                 thrown));
   }

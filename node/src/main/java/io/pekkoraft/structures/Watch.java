@@ -1,6 +1,7 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchFailure.Reason;
 import java.util.ArrayList;
@@ -188,6 +189,9 @@ final class Watch<V> {
         UserCode.runInStage(
             tell,
             thrown ->
-                LOG.error("the watcher of '{}' threw in forgotten() or failed()", watched, thrown));
+                LOG.error(
+                    "the watcher of '{}' threw in forgotten() or failed()",
+                    Printable.of(watched),
+                    thrown));
   }
 }

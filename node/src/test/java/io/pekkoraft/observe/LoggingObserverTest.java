@@ -61,4 +61,9 @@ class LoggingObserverTest {
         .singleElement()
         .satisfies(line -> assertThat(line.getThrowableProxy()).isNotNull());
   }
+
+@Test
+void a_reason_cannot_forge_a_line() {
+assertThat(logged(new IllegalStateException("key\nforged")).get(0).getFormattedMessage()).contains("key\\u000aforged");
+}
 }

@@ -5,6 +5,7 @@ import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
 import io.pekkoraft.coordination.actor.GrantAnswer;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.session.Session.Acquired;
 import io.pekkoraft.time.Deadlines;
@@ -464,14 +465,14 @@ public final class RaftLease extends Lease {
       if (lost == null) {
         return;
       }
-      LOG.warn("lease {} of {} is lost: {}", name, settings.ownerName(), lost);
+      LOG.warn("lease {} of {} is lost: {}", Printable.of(name), settings.ownerName(), lost);
       Consumer<Optional<Throwable>> listener = leaseLost;
       if (listener == null) {
         return;
       }
       UserCode.run(
           () -> listener.accept(Optional.of(failures.lost(lost))),
-          e -> LOG.error("the callback for the loss of lease {} threw", name, e));
+          e -> LOG.error("the callback for the loss of lease {} threw", Printable.of(name), e));
     }
 
     private @Nullable String takeLossCause() {

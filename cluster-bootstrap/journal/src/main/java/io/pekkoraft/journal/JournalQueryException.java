@@ -2,6 +2,7 @@ package io.pekkoraft.journal;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.protocol.ItemPosition;
+import io.pekkoraft.log.Printable;
 import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -54,7 +55,7 @@ public final class JournalQueryException extends RuntimeException {
       String detail,
       @Nullable Throwable cause,
       @Nullable Offset lastKept) {
-    super("the query of " + query + " has failed (" + reason + "): " + detail, cause);
+    super(Printable.of("the query of " + query + " has failed (" + reason + "): " + detail), cause);
     this.reason = reason;
     this.lastKept = lastKept;
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.cli;
 
+import io.pekkoraft.log.Printable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -159,7 +160,7 @@ public final class MigrateJournal implements Callable<Integer> {
       act(system);
       return 0;
     } catch (OperatorException failure) {
-      out.println("Failed: " + failure.getMessage());
+      ("Failed: " + failure.getMessage()).lines().map(Printable::of).forEach(out::println);
       return failure.exitCode();
     } catch (ConfigException | ReflectiveOperationException wrong) {
       out.println("Failed: check the options and the configuration. " + wrong);
@@ -245,7 +246,7 @@ public final class MigrateJournal implements Callable<Integer> {
         "Copied and compared %d events, %d ids with only deleted events, %d snapshots and %d"
             + " durable states.%n",
         report.events(), report.emptiedIds(), report.snapshots(), report.states());
-    report.notes().forEach(note -> out.println("Note: " + note));
+    report.notes().forEach(note -> out.println("Note: " + Printable.of(note)));
   }
 
   @SuppressWarnings("unchecked") // a class of another type fails at its first use

@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.snapshot;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
@@ -125,7 +126,8 @@ public final class FileSnapshotStore extends SnapshotStore {
         // The snapshot is intact, so do not silently fall back to an older state.
         throw intact;
       } catch (Exception unusable) {
-        LOG.warn("Snapshot [{}] of [{}] is skipped", name.file(), persistenceId, unusable);
+        LOG.warn(
+            "Snapshot [{}] of [{}] is skipped", name.file(), Printable.of(persistenceId), unusable);
         failure = unusable;
         attempts++;
       }

@@ -1,5 +1,6 @@
 package io.pekkoraft.persistence.tool;
 
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.wal.format.UnsupportedWalVersionException;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
@@ -77,7 +78,7 @@ final class JournalCommands {
     err.println(
         "  The next start serves the intact ids, and refuses these ids, which may have lost events"
             + " (NEEDS_REPAIR):");
-    salvage.lost().forEach(id -> err.println("    " + owner(id)));
+    salvage.lost().forEach(id -> err.println("    " + Printable.of(owner(id))));
     err.println(
         "  They come back as new members. With pekko-raft.node.readmission = by-operator,"
             + " they stay inactive until an operator removes them and lets them join again. Copy"
@@ -118,7 +119,7 @@ final class JournalCommands {
                 target.printf(
                     "  earlier damage may have destroyed events of %s. Such a member is"
                         + " refused (NEEDS_REPAIR), and comes back as a new one%n",
-                    owner(id)));
+                    Printable.of(owner(id))));
     TornTail tail = contents.tornTail();
     if (tail != null) {
       target.printf(

@@ -1,5 +1,7 @@
 package io.pekkoraft.journal.client;
 
+import io.pekkoraft.log.Printable;
+
 /** A request to the journal did not succeed. */
 public final class JournalRequestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -32,7 +34,7 @@ public final class JournalRequestException extends RuntimeException {
   private final boolean mayBeDone;
 
   public JournalRequestException(Reason reason, boolean mayBeDone, String message) {
-    super(mayBeDone ? message + " The request may have taken effect." : message);
+    super(Printable.of(mayBeDone ? message + " The request may have taken effect." : message));
     this.reason = reason;
     this.mayBeDone = mayBeDone;
   }

@@ -10,6 +10,7 @@ import io.pekkoraft.journal.group.RunningProjection;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.query.JournalInventory;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,7 +157,7 @@ final class ProjectionChange {
               }
               LOG.info(
                   "The projection {} was changed on request: {} {}",
-                  name,
+                  Printable.of(name),
                   job,
                   request.find("offset", Object.class).orElse(""));
               return Done.done();

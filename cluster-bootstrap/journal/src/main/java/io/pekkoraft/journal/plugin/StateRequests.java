@@ -8,6 +8,7 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.log.Printable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -179,7 +180,8 @@ final class StateRequests<A> {
 
   /** Logs and wraps the failure. A {@code DurableStateBehavior} would silently ignore it. */
   private static CompletionException deletionFailed(String id, Throwable cause) {
-    LOG.warn("The deletion of the durable state '{}' failed: {}", id, cause.toString());
+    LOG.warn(
+        "The deletion of the durable state '{}' failed: {}", Printable.of(id), cause.toString());
     return new CompletionException(
         isConflict(cause) ? new DeleteRevisionException(cause.getMessage()) : cause);
   }

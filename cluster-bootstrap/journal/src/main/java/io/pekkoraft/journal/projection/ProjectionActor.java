@@ -11,6 +11,7 @@ import io.pekkoraft.journal.projection.ProjectionPlan.Backoff;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
 import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -254,7 +255,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
               failure ->
                   getContext()
                       .getLog()
-                      .warn("The projection {} failed while it stopped", plan.id().id(), failure));
+                      .warn(
+                          "The projection {} failed while it stopped",
+                          Printable.of(plan.id().id()),
+                          failure));
       return goOn(); // store pending changes first, so that a successor on another node sees them
     }
     if (isInterrupted) {
@@ -290,8 +294,8 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
         .getLog()
         .warn(
             "The projection {} has failed{}, and starts again from its stored offset in {} ms",
-            plan.id().id(),
-            place,
+            Printable.of(plan.id().id()),
+            Printable.of(place),
             delay.toMillis(),
             failure);
     timers.startSingleTimer(new Restart(), delay);

@@ -7,6 +7,7 @@ import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
+import io.pekkoraft.log.Printable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -131,8 +132,8 @@ final class ProjectionRun<O, E> {
     LOG.warn(
         "The projection {} has handled events that a restore or a recovery has lost. It continues"
             + " from {}, and may get events of other partitions again. Check its read model.",
-        id,
-        kept);
+        Printable.of(id),
+        Printable.of(kept));
     return sourceAfter(Optional.of((O) kept));
   }
 

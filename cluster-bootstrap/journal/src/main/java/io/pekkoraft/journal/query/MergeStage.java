@@ -5,6 +5,7 @@ import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.log.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -278,7 +279,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
           hasWarned = true;
           LOG.warn(
               "The query of {} waits for partition {} of the journal: {}",
-              query.name(),
+              Printable.of(query.name()),
               journal.all().indexOf(client),
               cause.getMessage());
         }

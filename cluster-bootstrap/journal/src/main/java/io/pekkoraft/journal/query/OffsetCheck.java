@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.log.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -132,7 +133,7 @@ final class OffsetCheck<T> {
                             + " query may have delivered events that are now lost. It may also skip"
                             + " unconfirmed events that a recovery has kept. Check the read model,"
                             + " or rebuild it.",
-                        query.name(),
+                        Printable.of(query.name()),
                         clients.all().indexOf(other));
                   }
                 });

@@ -4,6 +4,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.log.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -182,7 +183,10 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       }
       if (!hasWarned) {
         hasWarned = true;
-        LOG.warn("The query of {} waits for the journal: {}", query.name(), cause.getMessage());
+        LOG.warn(
+            "The query of {} waits for the journal: {}",
+            Printable.of(query.name()),
+            cause.getMessage());
       }
       scheduleOnce(TIMER, RETRY_DELAY);
     }

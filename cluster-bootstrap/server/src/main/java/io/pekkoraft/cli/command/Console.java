@@ -3,6 +3,7 @@ package io.pekkoraft.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.server.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,7 +18,10 @@ import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** The standard streams and environment variables of a command. Thread-safe. */
+/**
+ * The standard streams and environment variables of a command. Any line can quote stored text, so
+ * all lines are made {@link Printable}. Thread-safe.
+ */
 public final class Console {
   /**
    * Set by the launch scripts, because {@code System.console()} detects a terminal only on some
@@ -81,7 +85,7 @@ public final class Console {
    */
   public synchronized void result(Object value, List<String> lines) {
     clearProgress();
-    (json ? List.of(Json.render(value)) : lines).forEach(out::println);
+    (json ? List.of(Json.render(value)) : lines).forEach(line -> out.println(Printable.of(line)));
   }
 
   public void result(Object value, String line) {
@@ -94,13 +98,13 @@ public final class Console {
    */
   public synchronized void say(String line) {
     clearProgress();
-    (json || printsData ? err : out).println(line);
+    (json || printsData ? err : out).println(Printable.of(line));
   }
 
   /** Prints a message for the user on standard error, where it does not disturb scripts. */
   public synchronized void note(String line) {
     clearProgress();
-    err.println(line);
+    err.println(Printable.of(line));
   }
 
   /** Asks whether to go on, and returns whether the answer is yes. */
@@ -125,7 +129,8 @@ public final class Console {
   }
 
   /** Prints a progress line. On a terminal, it replaces the previous progress line. */
-  public synchronized void progress(String line) {
+  public synchronized void progress(String text) {
+    String line = Printable.of(text);
     if (line.equals(progress)) {
       return;
     }

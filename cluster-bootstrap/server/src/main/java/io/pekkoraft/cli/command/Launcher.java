@@ -94,8 +94,10 @@ public final class Launcher {
     if (failure instanceof IOException
         || failure instanceof IllegalArgumentException
         || failure instanceof OperatorException) {
+      String advice = String.valueOf(failure.getMessage());
       console.fail(
-          name, RequestFailedException.refused("WrongUse", String.valueOf(failure.getMessage())));
+          RequestFailedException.refused("WrongUse", advice),
+          (name + ": " + advice).lines().toList());
       return Subcommand.WRONG_USE;
     }
     throw new IllegalStateException(failure);

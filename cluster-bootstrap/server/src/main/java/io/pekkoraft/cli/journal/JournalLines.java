@@ -6,31 +6,18 @@ import io.pekkoraft.journal.admin.JournalStorage;
 import io.pekkoraft.journal.admin.ProjectionStatus;
 import io.pekkoraft.journal.admin.StoredItem;
 import io.pekkoraft.journal.admin.TypeSize;
+import io.pekkoraft.log.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Formats the results of {@code raft journal} as text. */
 final class JournalLines {
-  private static final Pattern CONTROLS =
-      Pattern.compile("[\\p{Cc}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]");
-
   private JournalLines() {}
-
-  /**
-   * Escapes characters that could control a terminal. Uses JSON escapes, so that JSON output stays
-   * valid.
-   */
-  static String printable(String text) {
-    return CONTROLS
-        .matcher(text)
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
-  }
 
   static List<String> storage(JournalStorage storage) {
     List<String> lines =
@@ -175,8 +162,7 @@ final class JournalLines {
       List<String> heads, List<T> items, Function<T, List<Object>> cells) {
     List<List<String>> rows = new ArrayList<>(List.of(heads));
     items.forEach(
-        item ->
-            rows.add(cells.apply(item).stream().map(cell -> printable(cell.toString())).toList()));
+        item -> rows.add(cells.apply(item).stream().map(cell -> Printable.of(cell)).toList()));
     String format =
         IntStream.range(0, heads.size())
             .map(

@@ -15,7 +15,6 @@ import io.pekkoraft.journal.admin.JournalStorage;
 import io.pekkoraft.journal.admin.ProjectionStatus;
 import io.pekkoraft.journal.admin.StoredItem;
 import io.pekkoraft.journal.admin.TypeSize;
-import io.pekkoraft.server.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -157,7 +156,7 @@ final class JournalSession {
   }
 
   private void confirm(String plan, boolean yes) throws IOException {
-    console.say("plan: " + JournalLines.printable(plan));
+    console.say("plan: " + plan);
     if (!yes && !console.isConfirmed()) {
       throw RequestFailedException.refused("NotConfirmed", "the answer was not yes");
     }
@@ -169,8 +168,7 @@ final class JournalSession {
   }
 
   private int print(Map<String, Object> fields, List<String> lines) {
-    (console.isJson() ? List.of(Json.render(fields)) : lines)
-        .forEach(line -> console.out().println(JournalLines.printable(line)));
+    console.result(fields, lines);
     return Subcommand.DONE;
   }
 
@@ -186,7 +184,7 @@ final class JournalSession {
         throw new RequestFailedException(
             "JournalRequestFailed",
             refused.mayBeDone() ? MembersResponse.MAY_BE_DONE : MembersResponse.NOT_DONE,
-            JournalLines.printable(String.valueOf(refused.getMessage())));
+            String.valueOf(refused.getMessage()));
       }
       throw failed;
     }

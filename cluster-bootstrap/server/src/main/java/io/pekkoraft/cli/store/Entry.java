@@ -3,6 +3,7 @@ package io.pekkoraft.cli.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.JsonFields;
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.server.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -59,7 +60,7 @@ record Entry(String key, byte @Nullable [] value, long revision) {
 
   /** Control characters would end the line or act on a terminal, so such text is quoted. */
   private static String onOneLine(String text) {
-    return text.startsWith("\"") || text.chars().anyMatch(Character::isISOControl)
+    return text.startsWith("\"") || text.contains("\t") || !Printable.of(text).equals(text)
         ? Json.render(text)
         : text;
   }

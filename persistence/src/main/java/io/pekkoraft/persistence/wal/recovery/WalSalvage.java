@@ -1,5 +1,6 @@
 package io.pekkoraft.persistence.wal.recovery;
 
+import io.pekkoraft.log.Printable;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
@@ -323,7 +324,9 @@ public final class WalSalvage {
             + " damaged files, which are kept under names that end in .damaged.",
         storage.describe(),
         damage().stream().map(Throwable::getMessage).toList(),
-        fold.index().lost().stream().map(id -> id.isEmpty() ? "ids not known" : id).toList());
+        fold.index().lost().stream()
+            .map(id -> id.isEmpty() ? "ids not known" : Printable.of(id))
+            .toList());
     LOG.debug("missing segments: {}", missing);
   }
 }
