@@ -60,9 +60,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Brought by applications that store their events with it. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -33,7 +33,9 @@ public final class StoredItem extends JournalValue {
     return tree.texts("tags");
   }
 
-  /** Returns the class name, or the manifest if the item cannot be deserialized. */
+  /**
+   * Returns the class name, or the manifest if the item cannot be deserialized or its JSON is cut.
+   */
   public String type() {
     return tree.text("type");
   }

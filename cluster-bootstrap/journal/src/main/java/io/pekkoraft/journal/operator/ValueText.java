@@ -8,12 +8,14 @@ import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 
 /** Renders a stored value as text, using the application's serializers. */
 final class ValueText {
@@ -27,30 +29,50 @@ final class ValueText {
   static CompletionStage<FieldTree> addTo(
       FieldTree item, SerializedValue value, RequestScope scope) {
     FieldTree sized = item.with("bytes", value.bytes().length);
-    return completedFuture(value)
-        .thenComposeAsync(scope.payloads()::deserialize, scope.mayBlock())
+    return CompletableFuture.supplyAsync(() -> json(value, scope), scope.mayBlock())
+        .exceptionally(malformed -> Optional.empty()) // the serializer will say what is wrong
+        .thenComposeAsync(
+            json ->
+                json.isPresent() && !json.get().isWhole()
+                    ? completedFuture(withBeginning(sized, value, json.get().text()))
+                    : withWhole(sized, value, json.map(StoredJson::text), scope),
+            scope.mayBlock());
+  }
+
+  private static Optional<StoredJson> json(SerializedValue value, RequestScope scope) {
+    Option<Serializer> serializer =
+        SerializationExtension.get(scope.system()).serializerByIdentity().get(value.serializerId());
+    return serializer.isDefined() && serializer.get().getClass().getName().startsWith(JACKSON)
+        ? StoredJson.read(serializer.get(), value.bytes(), MAX_CHARS)
+        : Optional.empty();
+  }
+
+  /** Does not deserialize the value, because a few compressed bytes can fill the heap. */
+  private static FieldTree withBeginning(FieldTree item, SerializedValue value, String text) {
+    return item.with("type", value.manifest())
+        .with("text", text)
+        .with(
+            "problem",
+            text.isEmpty()
+                ? "It is too large to show."
+                : "It is cut after %d characters.".formatted(text.length()));
+  }
+
+  /** Deserializes even a value that has JSON, to show whether the application can read it. */
+  private static CompletionStage<FieldTree> withWhole(
+      FieldTree item, SerializedValue value, Optional<String> json, RequestScope scope) {
+    return scope
+        .payloads()
+        .deserialize(value)
         .thenApplyAsync(
-            object -> {
-              FieldTree typed = sized.with("type", object.getClass().getName());
-              Serializer serializer =
-                  SerializationExtension.get(scope.system())
-                      .serializerByIdentity()
-                      .apply(value.serializerId());
-              return json(serializer, object)
-                  .map(json -> withContent(typed, "json", json))
-                  .orElseGet(
-                      () ->
-                          withContent(
-                              typed,
-                              "text",
-                              object instanceof byte[] bytes
-                                  ? HexFormat.of().formatHex(bytes)
-                                  : object.toString()));
-            },
+            object ->
+                json.map(text -> item.with("json", text))
+                    .orElseGet(() -> withText(item, textOf(object)))
+                    .with("type", object.getClass().getName()),
             scope.mayBlock())
         .exceptionally(
             failure ->
-                withContent(sized, "text", new String(value.bytes(), UTF_8))
+                withText(item, json.orElseGet(() -> new String(value.bytes(), UTF_8)))
                     .with("type", value.manifest())
                     .with(
                         "problem",
@@ -58,30 +80,13 @@ final class ValueText {
                             .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
   }
 
-  /**
-   * Renders JSON with the serializer's own mapper, even for CBOR. Reflection avoids a dependency on
-   * Jackson.
-   */
-  private static Optional<String> json(Serializer serializer, Object object) {
-    if (!serializer.getClass().getName().startsWith(JACKSON)) {
-      return Optional.empty();
-    }
-    try {
-      Object mapper = serializer.getClass().getMethod("objectMapper").invoke(serializer);
-      return Optional.of(
-          mapper
-              .getClass()
-              .getMethod("valueToTree", Object.class)
-              .invoke(mapper, object)
-              .toString());
-    } catch (ReflectiveOperationException notWritable) {
-      return Optional.empty();
-    }
+  private static String textOf(Object object) {
+    return object instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : object.toString();
   }
 
-  private static FieldTree withContent(FieldTree item, String field, String content) {
+  private static FieldTree withText(FieldTree item, String content) {
     return content.length() <= MAX_CHARS
-        ? item.with(field, content)
+        ? item.with("text", content)
         : item.with("text", content.substring(0, MAX_CHARS))
             .with(
                 "problem",

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.query;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.admin.IdPage;
 import io.pekkoraft.journal.admin.ItemPage;
@@ -16,13 +17,18 @@ import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -147,6 +153,45 @@ class JournalInspectionTest {
     assertThat(world.admin("b", admin -> admin.events("Shown|1", 2, 1)).next()).hasValue(3L);
     assertThat(world.admin("b", admin -> admin.state("Shown|2")).orElseThrow().text())
         .hasValue("state");
+  }
+
+  private StoredItem shown(String id, SerializedValue value) {
+    world.store(id, "", "", null, List.of(value));
+    return world.admin("b", admin -> admin.events(id, 1, 1)).items().get(0);
+  }
+
+  private SerializedValue storedAs(Object sample, byte[] bytes) {
+    SerializedValue value = world.serialize(sample);
+    return new SerializedValue(value.serializerId(), value.manifest(), bytes);
+  }
+
+  @Test
+  void json_keeps_its_decimals_and_the_fields_that_the_class_has_lost() throws IOException {
+    String json = "{\"amount\":100.00,\"email\":\"a@example.org\"}";
+    byte[] cbor =
+        new CBORMapper()
+            .writeValueAsBytes(
+                new TreeMap<String, Object>(
+                    Map.of("amount", new BigDecimal("100.00"), "email", "a@example.org")));
+
+    assertThat(shown("Exact|1", storedAs(new InJson("", 0), json.getBytes(UTF_8))).json())
+        .hasValue(json);
+    assertThat(shown("Exact|2", storedAs(new InCbor("", Instant.EPOCH), cbor)).json())
+        .hasValue(json);
+  }
+
+  @Test
+  void a_compressed_value_is_expanded_only_up_to_the_cut() {
+    InJson large = new InJson("x".repeat(4 << 20), 1);
+    byte[] gzip = world.serialize(large).bytes();
+    gzip[gzip.length - 1]++; // a reader that reaches the end fails
+    byte[] lz4 = HexFormat.of().parseHex("87d96df6" + "01000000");
+
+    StoredItem item = shown("Packed|1", storedAs(large, gzip));
+    assertThat(item.problem()).hasValue("It is cut after 262144 characters.");
+    assertThat(item.text().orElseThrow()).startsWith("{\"product\":\"xxx");
+    assertThat(shown("Packed|2", storedAs(large, lz4)).problem())
+        .hasValue("It is too large to show.");
   }
 
   @Test
