@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
-/** Creates backups from a member's snapshots, on the dispatcher for blocking I/O. */
+/** Creates backups from a member's snapshots, on the dispatcher for backups. */
 final class Backups {
   /**
    * How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the
@@ -57,7 +57,7 @@ final class Backups {
   }
 
   private Executor blockingExecutor() {
-    return system.dispatchers().lookup(DispatcherSelector.blocking());
+    return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
   }
 
   /**

@@ -72,7 +72,9 @@ final class SnapshotFileRemoval {
             .thenCompose(committed -> after(pause))
             .thenApplyAsync(
                 paused -> areFilesGone(),
-                system.dispatchers().lookup(DispatcherSelector.blocking()))
+                system
+                    .dispatchers()
+                    .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher")))
             .whenComplete(
                 (areGone, failure) -> {
                   if (failure != null) {

@@ -63,7 +63,9 @@ public final class CertificateExpiry {
                 INTERVAL,
                 INTERVAL,
                 expiry::check,
-                system.dispatchers().lookup(DispatcherSelector.blocking()));
+                system
+                    .dispatchers()
+                    .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher")));
     return expiry;
   }
 

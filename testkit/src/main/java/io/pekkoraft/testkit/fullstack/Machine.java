@@ -251,6 +251,7 @@ public final class Machine {
         || dispatcher.equals("pekko-raft.state-machine-dispatcher")
         || dispatcher.equals("pekko-raft.snapshot-dispatcher")
         || dispatcher.equals("pekko-raft.blocking-dispatcher")
+        || dispatcher.equals("pekko-raft.backup-dispatcher")
         || dispatcher.equals("pekko.actor.default-blocking-io-dispatcher");
   }
 

@@ -116,7 +116,7 @@ public final class BackupDriver {
   }
 
   static Executor mayBlock(ActorSystem<?> system) {
-    return system.dispatchers().lookup(DispatcherSelector.blocking());
+    return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
   }
 
   static Instant now(ActorSystem<?> system) {

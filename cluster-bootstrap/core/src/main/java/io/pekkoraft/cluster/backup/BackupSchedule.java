@@ -65,7 +65,10 @@ public final class BackupSchedule {
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
   private final BackupAge age;
-  private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+  
+/** The start time of each running attempt, by group name. */
+private final Map<String, Instant> underWay = new ConcurrentHashMap<>();
+
   private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
 
   private record Pause(long sinceMicros, long micros) {}
@@ -163,7 +166,7 @@ public final class BackupSchedule {
     if (settings.every().isZero()) {
       return;
     }
-    var mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
+    var mayBlock = BackupDriver.mayBlock(system);
     BackupSchedule schedule =
         new BackupSchedule(
             GroupLogs.of(system),
@@ -178,8 +181,19 @@ public final class BackupSchedule {
             ? new SetSchedule(system, self, settings, groups, listener, schedule)::look
             : schedule::look;
     Duration between = checkInterval(settings);
-    system.scheduler().scheduleWithFixedDelay(between, between, look, mayBlock);
-  }
+    system.scheduler().scheduleWithFixedDelay(between, between, look, checking(system));
+}
+
+/** Returns the executor of the checks. They go on while the directory hangs, so they must not touch it. */
+static Executor checking(ActorSystem<?> system) {
+return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher"));
+}
+
+/** Returns the problem to report if an attempt has run for so long that its backup is overdue. */
+static Optional<String> delay(Settings settings, Duration running) {
+return running.dividedBy(2).compareTo(settings.every()) > 0 && running.compareTo(MAX_CHECK_INTERVAL) > 0
+? Optional.of("a backup to %s has not finished in two intervals. Check whether that directory hangs".formatted(settings.directory())) : Optional.empty();
+}
 
   /**
    * Begins the backups that are due.
@@ -211,7 +225,10 @@ public final class BackupSchedule {
             (name, group) -> {
               if (group.leadership() == null || !wanted.test(name)) {
                 listener.troubled(name, "");
-              } else if (!isPaused(name) && underWay.add(name)) {
+              } else if (underWay.containsKey(name)) {
+reportDelay(name);
+} else if (!isPaused(name) && underWay.putIfAbsent(name, now()) == null) {
+age.due(name, now());
                 begun.add(
                     group
                         .status()
@@ -225,7 +242,18 @@ public final class BackupSchedule {
     return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new));
   }
 
-  private boolean isPaused(String group) {
+  private Instant now() {
+return Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
+}
+
+private void reportDelay(String group) {
+delay(settings, Duration.between(underWay.getOrDefault(group, now()), now())).ifPresent(reason -> {
+if (!reason.equals(reported.put(group, reason))) { logs.log(LOG, Level.WARN, group, group + ": " + reason); }
+listener.troubled(group, reason);
+});
+}
+
+private boolean isPaused(String group) {
     Pause pause = pauses.get(group);
     if (pause == null) {
       return false;
@@ -267,7 +295,7 @@ public final class BackupSchedule {
       logs.log(LOG, Level.WARN, group, group + ": " + reason);
     }
     listener.troubled(group, reason == null || failure == null ? "" : reason);
-    return underWay.remove(group);
+    return underWay.remove(group) != null;
   }
 
   private static String text(Throwable failure) {
@@ -279,10 +307,10 @@ public final class BackupSchedule {
   private CompletionStage<Optional<String>> backUp(GroupIdentity identity, RaftGroup group) {
     String name = identity.group();
     try {
-      Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
+      Instant now = now();
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
-      age.due(name, now);
+      
       List<StoredBackup> present = backups(name);
       present.stream()
           .map(StoredBackup::header)

@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +91,7 @@ public final class BackupSource implements RemoteAdmin.Source {
     this.node = node;
     this.book = book;
     this.groups = groups;
-    this.mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.mayBlock = BackupDriver.mayBlock(system);
   }
 
   @Override

@@ -47,6 +47,7 @@ final class SetSchedule {
   private final BackupSchedule separate;
   private final BackupAge age;
   private final Executor mayBlock;
+private final Executor checking;
   private final AtomicBoolean isLooking = new AtomicBoolean();
 
   // Checks never overlap, so these fields need no lock.
@@ -54,8 +55,14 @@ final class SetSchedule {
   private @Nullable Long failingSinceNanos;
   private long pausedUntilNanos;
   private Duration pause = Duration.ZERO;
-  private String troubledGroup = "";
+  
+// These fields are guarded by this object, because a delay is reported while a check runs.
+private String troubledGroup = "";
   private String reported = "";
+private @Nullable Attempt attempt;
+
+/** The part of a check that uses the backup directory. */
+private record Attempt(String group, long startNanos) {}
 
   /**
    * @param self the Artery address of this process
@@ -77,13 +84,14 @@ final class SetSchedule {
     this.separate = separate;
     this.age = BackupAge.of(system);
     this.mayBlock = BackupDriver.mayBlock(system);
+this.checking = BackupSchedule.checking(system);
   }
 
-  /** Begins a set if one is due, and this process has to write it. Blocks. */
+  /** Begins a set if one is due, and this process has to write it. */
   void look() {
     if (isLooking.compareAndSet(false, true)) {
       var unused =
-          Steps.blocking(mayBlock, this::lookOnce)
+          Steps.blocking(checking, this::lookOnce)
               .thenCompose(work -> work)
               .whenComplete(
                   (done, failure) -> {
@@ -91,17 +99,34 @@ final class SetSchedule {
                       age.due(SETS, BackupDriver.now(system)); // so that the alert can fire
                       LOG.debug("the backup schedule could not ask its own process", failure);
                     }
-                    isLooking.set(false);
-                  });
-    }
-  }
+                    endAttempt();
+isLooking.set(false); }); } else { reportDelay(); } }
+
+private synchronized void beginAttempt(Holder driver) {
+attempt = new Attempt(driver.group(), TimeAndChance.of(system).monotonicNanos());
+}
+
+private Optional<String> delayOf(Attempt running) {
+long nanos = TimeAndChance.of(system).monotonicNanos() - running.startNanos();
+return BackupSchedule.delay(settings, Duration.ofNanos(nanos));
+}
+
+private synchronized void reportDelay() {
+Attempt running = attempt;
+if (running != null) { delayOf(running).ifPresent(reason -> report(running.group(), reason)); }
+}
+
+private synchronized void endAttempt() {
+if (attempt != null && delayOf(attempt).equals(Optional.of(reported))) { report("", ""); }
+attempt = null;
+}
 
   private CompletionStage<?> lookOnce() {
     if (groups.get().values().stream().allMatch(group -> group.leadership() == null)) {
       separate.rest();
       return rest();
     }
-    return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, mayBlock);
+    return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, checking);
   }
 
   /**
@@ -149,7 +174,14 @@ final class SetSchedule {
     if (driver == null || !driver.process().equals(self)) {
       return rest();
     }
-    List<BackupSet> sets = readSets(survey);
+    age.due(SETS, BackupDriver.now(system)); // before the directory is read, because it may hang
+beginAttempt(driver);
+return Steps.blocking(mayBlock, () -> writeIfDue(survey, driver)).thenCompose(work -> work);
+}
+
+private CompletionStage<Done> writeIfDue(BackupSurvey survey, Holder driver) {
+Optional<String> obstacle = survey.obstacle();
+List<BackupSet> sets = readSets(survey);
     BackupSet newest = sets.stream().filter(BackupSet::isComplete).findFirst().orElse(null);
     if (newest != null && isRecent(newest)) {
       if (!newest.directory().equals(ownSet)) {
@@ -158,9 +190,7 @@ final class SetSchedule {
       age.written(SETS, newest.time());
       return CompletableFuture.completedFuture(Done.done());
     }
-    if (newest == null) {
-      age.due(SETS, BackupDriver.now(system));
-    } else {
+    if (newest != null) {
       age.written(SETS, newest.time());
     }
     long now = TimeAndChance.of(system).monotonicNanos();
@@ -235,7 +265,7 @@ final class SetSchedule {
         "no complete backup was written to %s: %s".formatted(settings.directory(), why));
   }
 
-  private void report(String group, String reason) {
+  private synchronized void report(String group, String reason) {
     if (!troubledGroup.isEmpty() && !troubledGroup.equals(group)) {
       listener.troubled(troubledGroup, "");
     }

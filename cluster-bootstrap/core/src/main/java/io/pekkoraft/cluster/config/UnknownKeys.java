@@ -22,6 +22,7 @@ final class UnknownKeys {
           "pekko-raft.dispatcher",
           "pekko-raft.member-dispatcher",
           "pekko-raft.blocking-dispatcher",
+          "pekko-raft.backup-dispatcher",
           "pekko-raft.callback-dispatcher",
           "pekko-raft.listener-dispatcher",
           "pekko-raft.state-machine-dispatcher",

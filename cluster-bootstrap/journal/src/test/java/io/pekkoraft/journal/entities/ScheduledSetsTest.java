@@ -15,9 +15,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.backup.BackupAge;
+import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.StoredBackup;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the schedule writes a backup set, and how it reports that it cannot. */
 @ExtendWith(QuietLog.class)
@@ -190,6 +194,38 @@ class ScheduledSetsTest {
       Files.move(aside, set);
       entities.cluster().elapse(Duration.ofSeconds(20));
       assertThat(reasons(entities)).contains("the backups of the cluster 'other'");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_directory_that_hangs_from_the_start_is_reported_until_it_answers(boolean hasJournal) {
+    ApplicationTestKit kit =
+        hasJournal
+            ? KIT
+            : ApplicationTestKit.of(PekkoRaft::get)
+                .config("pekko-raft.coordination.start = at-once");
+    try (ApplicationCluster cluster = kit.processes(1).config(schedule(backups, "30 s")).start()) {
+      BackupAge age = BackupAge.of(cluster.system("a"));
+      cluster.machine("a").hang("pekko-raft.backup-dispatcher"::equals);
+
+      assertThat(Warnings.of(BackupSchedule.class, () -> cluster.elapse(Duration.ofSeconds(80))))
+          .singleElement()
+          .asString()
+          .contains("directory hangs");
+      assertThat(age.seconds()).isGreaterThan(60);
+
+      cluster.machine("a").hangNoMore();
+      cluster.await("a backup", LIMIT, () -> age.seconds() < 30);
+    }
+  }
+
+  @Test
+  void a_set_is_written_while_the_application_fills_pekkos_blocking_dispatcher() {
+    try (ApplicationCluster cluster = KIT.processes(1).config(schedule(backups, "30 s")).start()) {
+      cluster.machine("a").hang("pekko.actor.default-blocking-io-dispatcher"::equals);
+      assertThat(sets()).isEmpty();
+      cluster.await("a set", LIMIT, () -> !sets().isEmpty());
     }
   }
 }
