@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -18,7 +16,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -121,14 +118,11 @@ public final class BackupFile {
   }
 
   private static void write(InputStream backup, Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-        OutputStream out = Channels.newOutputStream(channel)) {
-      byte[] piece = new byte[SnapshotWriter.MAX_UNFLUSHED_BYTES];
+    try (OutputStream out = BackupOutput.overwrite(file)) {
+      byte[] piece = new byte[BUFFER];
       for (int count; (count = backup.readNBytes(piece, 0, piece.length)) > 0; ) {
         out.write(piece, 0, count);
-        channel.force(false);
       }
-      channel.force(true);
     }
   }
 
@@ -152,6 +146,18 @@ public final class BackupFile {
       }
     } catch (AccessDeniedException writeOnlyDirectory) {
       // The leftover files cannot be listed, but do no harm.
+    }
+  }
+
+  /** Whether a backup is incremental, but its file system cannot share files between backups. */
+  public static boolean lacksHardLinks(Path backup) {
+    Path files = IncrementalBackup.directoryOf(backup);
+    Path probe = files.resolve(ListedFile.PREFIX + "probe");
+    try {
+      Files.delete(Files.createLink(probe, backup));
+      return false;
+    } catch (IOException | UnsupportedOperationException impossible) {
+      return Files.isDirectory(files);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.pekkoraft.persistence.snapshot;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
-import io.pekkoraft.persistence.file.StorageFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -38,7 +37,6 @@ public final class IncomingBackup implements Closeable {
   private final Set<String> stored = new HashSet<>();
   private @Nullable BackupHeader header;
   private @Nullable DirectoryStorage listed;
-  private @Nullable StorageFile open;
   private OutputStream out = OutputStream.nullOutputStream();
   private long offset;
   private long end = BackupHeader.MAX_BYTES + Integer.BYTES;
@@ -119,15 +117,11 @@ public final class IncomingBackup implements Closeable {
   }
 
   private void create(DirectoryStorage in, String file) throws IOException {
-    open = in.create(file);
-    out = new SnapshotWriter.AppendingStream(open);
+    out = BackupOutput.create(in.pathOf(file));
   }
 
   private void finishFile() throws IOException {
-    try (StorageFile written = Objects.requireNonNull(open)) {
-      open = null;
-      written.flush();
-    }
+    out.close();
     if (listed != null) {
       ListedFile copy = files.remove();
       if (!copy.isIn(listed, copy.storedName())) {
@@ -172,15 +166,16 @@ public final class IncomingBackup implements Closeable {
   /** Deletes what was written, unless the backup is complete. */
   @Override
   public void close() throws IOException {
-    if (open != null) {
-      open.close();
-    }
-    if (listed != null) {
-      listed.close();
-    }
-    directory.close();
-    if (!isComplete) {
-      BackupFile.delete(file);
+    try {
+      out.close();
+    } finally {
+      if (listed != null) {
+        listed.close();
+      }
+      directory.close();
+      if (!isComplete) {
+        BackupFile.delete(file);
+      }
     }
   }
 }

@@ -2,9 +2,9 @@ package io.pekkoraft.persistence.snapshot;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -69,10 +69,10 @@ final class IncrementalBackup {
     return false;
   }
 
-  private static void copy(ListedFile file, InputStream in, Storage into) throws IOException {
-    try (StorageFile copy = into.create(file.storedName())) {
-      file.copy(in, new SnapshotWriter.AppendingStream(copy));
-      copy.flush();
+  private static void copy(ListedFile file, InputStream in, DirectoryStorage into)
+      throws IOException {
+    try (OutputStream copy = BackupOutput.create(into.pathOf(file.storedName()))) {
+      file.copy(in, copy);
     }
     if (!file.isIn(into, file.storedName())) {
       throw new SnapshotDamagedException(

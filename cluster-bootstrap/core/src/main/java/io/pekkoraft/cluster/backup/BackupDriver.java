@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.backup.BackupSurvey.Holder;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteQuestion.Backup.Step;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.IncomingBackup;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
@@ -116,7 +117,9 @@ public final class BackupDriver {
   }
 
   static Executor mayBlock(ActorSystem<?> system) {
-    return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
+    return system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
   }
 
   static Instant now(ActorSystem<?> system) {
@@ -427,6 +430,10 @@ public final class BackupDriver {
     if (entries.isEmpty()) {
       throw new IOException(
           "no group could be backed up" + (notes.isEmpty() ? "" : ": " + notes.get(0)));
+    }
+    if (entries.keySet().stream()
+        .anyMatch(group -> BackupFile.lacksHardLinks(BackupSet.file(directory, group)))) {
+      notes.add(BackupSchedule.NO_LINKS);
     }
     BackupSet set = new BackupSet(directory, time, isComplete, entries, notes);
     set.writeManifest();

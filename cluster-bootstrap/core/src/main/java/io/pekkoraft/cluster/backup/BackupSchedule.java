@@ -21,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import scala.concurrent.ExecutionContextExecutor;
 
 /**
  * Periodically backs up the groups that this process leads, as configured in {@code
@@ -54,6 +54,8 @@ public final class BackupSchedule {
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofMinutes(1);
   static final String NO_DIRECTORY = "there is no such directory: create or mount it";
+  static final String NO_LINKS =
+      "the directory has no hard links, so each backup takes the room of a full copy";
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
@@ -65,9 +67,9 @@ public final class BackupSchedule {
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
   private final BackupAge age;
-  
-/** The start time of each running attempt, by group name. */
-private final Map<String, Instant> underWay = new ConcurrentHashMap<>();
+
+  /** The start time of each running attempt, by group name. */
+  private final Map<String, Instant> underWay = new ConcurrentHashMap<>();
 
   private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
 
@@ -182,18 +184,27 @@ private final Map<String, Instant> underWay = new ConcurrentHashMap<>();
             : schedule::look;
     Duration between = checkInterval(settings);
     system.scheduler().scheduleWithFixedDelay(between, between, look, checking(system));
-}
+  }
 
-/** Returns the executor of the checks. They go on while the directory hangs, so they must not touch it. */
-static Executor checking(ActorSystem<?> system) {
-return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher"));
-}
+  /**
+   * Returns the executor of the checks. They go on while the directory hangs, so they must not
+   * touch it.
+   */
+  static ExecutionContextExecutor checking(ActorSystem<?> system) {
+    return system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher"));
+  }
 
-/** Returns the problem to report if an attempt has run for so long that its backup is overdue. */
-static Optional<String> delay(Settings settings, Duration running) {
-return running.dividedBy(2).compareTo(settings.every()) > 0 && running.compareTo(MAX_CHECK_INTERVAL) > 0
-? Optional.of("a backup to %s has not finished in two intervals. Check whether that directory hangs".formatted(settings.directory())) : Optional.empty();
-}
+  /** Returns the problem to report if an attempt has run for so long that its backup is overdue. */
+  static Optional<String> delay(Settings settings, Duration running) {
+    return running.dividedBy(2).compareTo(settings.every()) > 0
+            && running.compareTo(MAX_CHECK_INTERVAL) > 0
+        ? Optional.of(
+            "a backup to %s has not finished in two intervals. Check whether that directory hangs"
+                .formatted(settings.directory()))
+        : Optional.empty();
+  }
 
   /**
    * Begins the backups that are due.
@@ -226,9 +237,9 @@ return running.dividedBy(2).compareTo(settings.every()) > 0 && running.compareTo
               if (group.leadership() == null || !wanted.test(name)) {
                 listener.troubled(name, "");
               } else if (underWay.containsKey(name)) {
-reportDelay(name);
-} else if (!isPaused(name) && underWay.putIfAbsent(name, now()) == null) {
-age.due(name, now());
+                reportDelay(name);
+              } else if (!isPaused(name) && underWay.putIfAbsent(name, now()) == null) {
+                age.due(name, now());
                 begun.add(
                     group
                         .status()
@@ -243,17 +254,21 @@ age.due(name, now());
   }
 
   private Instant now() {
-return Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
-}
+    return Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
+  }
 
-private void reportDelay(String group) {
-delay(settings, Duration.between(underWay.getOrDefault(group, now()), now())).ifPresent(reason -> {
-if (!reason.equals(reported.put(group, reason))) { logs.log(LOG, Level.WARN, group, group + ": " + reason); }
-listener.troubled(group, reason);
-});
-}
+  private void reportDelay(String group) {
+    delay(settings, Duration.between(underWay.getOrDefault(group, now()), now()))
+        .ifPresent(
+            reason -> {
+              if (!reason.equals(reported.put(group, reason))) {
+                logs.log(LOG, Level.WARN, group, group + ": " + reason);
+              }
+              listener.troubled(group, reason);
+            });
+  }
 
-private boolean isPaused(String group) {
+  private boolean isPaused(String group) {
     Pause pause = pauses.get(group);
     if (pause == null) {
       return false;
@@ -310,7 +325,7 @@ private boolean isPaused(String group) {
       Instant now = now();
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
-      
+
       List<StoredBackup> present = backups(name);
       present.stream()
           .map(StoredBackup::header)
@@ -335,6 +350,9 @@ private boolean isPaused(String group) {
                 logs.log(
                     LOG, Level.INFO, name, name + ": " + file + " has all up to entry " + index);
                 age.written(name, now);
+                if (BackupFile.lacksHardLinks(file)) {
+                  logs.log(LOG, Level.INFO, name, file + ": " + NO_LINKS);
+                }
                 deleteOld(identity);
                 return warning;
               },

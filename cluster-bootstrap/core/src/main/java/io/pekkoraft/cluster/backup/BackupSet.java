@@ -8,9 +8,12 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.BackupOutput;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -102,9 +105,12 @@ public record BackupSet(
               entry.source() + "\n"));
     }
     notes.forEach(note -> text.append("note = ").append(note.replaceAll("\\s+", " ")).append('\n'));
-    try (DirectoryStorage files = DirectoryStorage.openExistingForRepair(directory)) {
-      DurableText.replace(files, MANIFEST, text.toString());
+    Path unfinished = directory.resolve(MANIFEST + ".new");
+    try (OutputStream out = BackupOutput.create(unfinished)) {
+      out.write(DurableText.withChecksum(text.toString()).getBytes(UTF_8));
     }
+    Files.move(unfinished, directory.resolve(MANIFEST), StandardCopyOption.ATOMIC_MOVE);
+    DirectoryStorage.sync(directory);
   }
 
   /** Reads the manifest, and none of the backups. Blocks. */

@@ -47,7 +47,7 @@ final class SetSchedule {
   private final BackupSchedule separate;
   private final BackupAge age;
   private final Executor mayBlock;
-private final Executor checking;
+  private final Executor checking;
   private final AtomicBoolean isLooking = new AtomicBoolean();
 
   // Checks never overlap, so these fields need no lock.
@@ -55,14 +55,14 @@ private final Executor checking;
   private @Nullable Long failingSinceNanos;
   private long pausedUntilNanos;
   private Duration pause = Duration.ZERO;
-  
-// These fields are guarded by this object, because a delay is reported while a check runs.
-private String troubledGroup = "";
-  private String reported = "";
-private @Nullable Attempt attempt;
 
-/** The part of a check that uses the backup directory. */
-private record Attempt(String group, long startNanos) {}
+  // These fields are guarded by this object, because a delay is reported while a check runs.
+  private String troubledGroup = "";
+  private String reported = "";
+  private @Nullable Attempt attempt;
+
+  /** The part of a check that uses the backup directory. */
+  private record Attempt(String group, long startNanos) {}
 
   /**
    * @param self the Artery address of this process
@@ -84,7 +84,7 @@ private record Attempt(String group, long startNanos) {}
     this.separate = separate;
     this.age = BackupAge.of(system);
     this.mayBlock = BackupDriver.mayBlock(system);
-this.checking = BackupSchedule.checking(system);
+    this.checking = BackupSchedule.checking(system);
   }
 
   /** Begins a set if one is due, and this process has to write it. */
@@ -100,26 +100,35 @@ this.checking = BackupSchedule.checking(system);
                       LOG.debug("the backup schedule could not ask its own process", failure);
                     }
                     endAttempt();
-isLooking.set(false); }); } else { reportDelay(); } }
+                    isLooking.set(false);
+                  });
+    } else {
+      reportDelay();
+    }
+  }
 
-private synchronized void beginAttempt(Holder driver) {
-attempt = new Attempt(driver.group(), TimeAndChance.of(system).monotonicNanos());
-}
+  private synchronized void beginAttempt(Holder driver) {
+    attempt = new Attempt(driver.group(), TimeAndChance.of(system).monotonicNanos());
+  }
 
-private Optional<String> delayOf(Attempt running) {
-long nanos = TimeAndChance.of(system).monotonicNanos() - running.startNanos();
-return BackupSchedule.delay(settings, Duration.ofNanos(nanos));
-}
+  private Optional<String> delayOf(Attempt running) {
+    long nanos = TimeAndChance.of(system).monotonicNanos() - running.startNanos();
+    return BackupSchedule.delay(settings, Duration.ofNanos(nanos));
+  }
 
-private synchronized void reportDelay() {
-Attempt running = attempt;
-if (running != null) { delayOf(running).ifPresent(reason -> report(running.group(), reason)); }
-}
+  private synchronized void reportDelay() {
+    Attempt running = attempt;
+    if (running != null) {
+      delayOf(running).ifPresent(reason -> report(running.group(), reason));
+    }
+  }
 
-private synchronized void endAttempt() {
-if (attempt != null && delayOf(attempt).equals(Optional.of(reported))) { report("", ""); }
-attempt = null;
-}
+  private synchronized void endAttempt() {
+    if (attempt != null && delayOf(attempt).equals(Optional.of(reported))) {
+      report("", "");
+    }
+    attempt = null;
+  }
 
   private CompletionStage<?> lookOnce() {
     if (groups.get().values().stream().allMatch(group -> group.leadership() == null)) {
@@ -175,13 +184,13 @@ attempt = null;
       return rest();
     }
     age.due(SETS, BackupDriver.now(system)); // before the directory is read, because it may hang
-beginAttempt(driver);
-return Steps.blocking(mayBlock, () -> writeIfDue(survey, driver)).thenCompose(work -> work);
-}
+    beginAttempt(driver);
+    return Steps.blocking(mayBlock, () -> writeIfDue(survey, driver)).thenCompose(work -> work);
+  }
 
-private CompletionStage<Done> writeIfDue(BackupSurvey survey, Holder driver) {
-Optional<String> obstacle = survey.obstacle();
-List<BackupSet> sets = readSets(survey);
+  private CompletionStage<Done> writeIfDue(BackupSurvey survey, Holder driver) {
+    Optional<String> obstacle = survey.obstacle();
+    List<BackupSet> sets = readSets(survey);
     BackupSet newest = sets.stream().filter(BackupSet::isComplete).findFirst().orElse(null);
     if (newest != null && isRecent(newest)) {
       if (!newest.directory().equals(ownSet)) {
@@ -246,6 +255,9 @@ List<BackupSet> sets = readSets(survey);
   private void succeeded(Holder driver, BackupDriver.Written written) {
     BackupSet set = written.set();
     LOG.info("{} has backups of {} groups", set.directory(), set.groups().size());
+    if (set.notes().contains(BackupSchedule.NO_LINKS)) {
+      LOG.info("{}: {}", set.directory(), BackupSchedule.NO_LINKS);
+    }
     ownSet = set.directory();
     if (set.isComplete()) {
       age.written(SETS, set.time());
