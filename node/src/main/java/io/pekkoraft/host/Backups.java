@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
@@ -22,9 +23,14 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Creates backups from a member's snapshots, on the dispatcher for backups. */
 final class Backups {
+  private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
   /**
    * How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the
    * file.
@@ -57,7 +63,9 @@ final class Backups {
   }
 
   private Executor blockingExecutor() {
-    return system.dispatchers().lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
+    return system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig("pekko-raft.backup-dispatcher"));
   }
 
   /**
@@ -109,8 +117,10 @@ final class Backups {
         .thenComposeAsync(
             snapshot -> {
               try {
-                return CompletableFuture.completedFuture(
-                    BackupFile.of(BackupHeader.of(group, snapshot, time), state(snapshot)));
+                InputStream backup =
+                    BackupFile.of(BackupHeader.of(group, snapshot, time), state(snapshot));
+                log(snapshot);
+                return CompletableFuture.completedFuture(backup);
               } catch (SnapshotDamagedException gone) {
                 return attempts > 1
                     ? open(snapshots, leastIndex, time, snapshot, attempts - 1)
@@ -120,6 +130,13 @@ final class Backups {
               }
             },
             blockingExecutor());
+  }
+
+  private void log(SnapshotDescriptor snapshot) {
+    String line =
+        "%s: this member hands out a backup of %d bytes, up to entry %d"
+            .formatted(group.group(), snapshot.length(), snapshot.index());
+    GroupLogs.of(system).log(LOG, Level.INFO, group.group(), line);
   }
 
   private InputStream state(SnapshotDescriptor snapshot) throws IOException {

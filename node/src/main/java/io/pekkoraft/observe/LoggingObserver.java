@@ -69,6 +69,10 @@ public final class LoggingObserver implements NodeObserver {
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     recorder.becomes(to, term);
     report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
+    // A restore or recovery runs while the node is stopped, so its first term is its first trace.
+    if (to == RaftStatus.Role.LEADER && term > 1 && term % GroupIdentity.TERMS == 1) {
+      report(Level.INFO, "leads the group for the first time since it was restored or recovered");
+    }
   }
 
   @Override

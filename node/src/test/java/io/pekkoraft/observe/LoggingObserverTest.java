@@ -6,12 +6,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,10 @@ import org.slf4j.LoggerFactory;
 class LoggingObserverTest {
 
   private static List<ILoggingEvent> logged(RuntimeException cause) {
+    return logged(observer -> observer.failed(String.valueOf(cause.getMessage()), cause));
+  }
+
+  private static List<ILoggingEvent> logged(Consumer<LoggingObserver> event) {
     Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.node");
     ListAppender<ILoggingEvent> logged = new ListAppender<>();
     logged.start();
@@ -29,13 +35,13 @@ class LoggingObserverTest {
       GroupIdentity group = new GroupIdentity("shop", "stock", 1);
       NodeId self = NodeId.of("a");
       TimeAndChance time = new TimeAndChance(() -> 0, new SplittableRandom(1));
-      new LoggingObserver(
+      event.accept(
+          new LoggingObserver(
               group,
               self,
               new DecisionHistory(() -> 0),
               new FlightRecorder(time, group, self),
-              GroupLogs.unlimited())
-          .failed(String.valueOf(cause.getMessage()), cause);
+              GroupLogs.unlimited()));
     } finally {
       logger.detachAppender(logged);
       logger.setAdditive(true);
@@ -62,8 +68,23 @@ class LoggingObserverTest {
         .satisfies(line -> assertThat(line.getThrowableProxy()).isNotNull());
   }
 
-@Test
-void a_reason_cannot_forge_a_line() {
-assertThat(logged(new IllegalStateException("key\nforged")).get(0).getFormattedMessage()).contains("key\\u000aforged");
-}
+  @Test
+  void a_reason_cannot_forge_a_line() {
+    assertThat(logged(new IllegalStateException("key\nforged")).get(0).getFormattedMessage())
+        .contains("key\\u000aforged");
+  }
+
+  private static String election(long term) {
+    return logged(
+            observer ->
+                observer.roleChanged(
+                    RaftStatus.Role.CANDIDATE, RaftStatus.Role.LEADER, term, "won"))
+        .toString();
+  }
+
+  @Test
+  void only_the_first_term_after_a_restore_mentions_it() {
+    assertThat(election(GroupIdentity.TERMS + 1)).contains("restored");
+    assertThat(election(1) + election(GroupIdentity.TERMS + 2)).doesNotContain("restored");
+  }
 }

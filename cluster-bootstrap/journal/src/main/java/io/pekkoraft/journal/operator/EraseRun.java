@@ -251,6 +251,12 @@ final class EraseRun {
 
   private FieldTree result() {
     List<String> open = List.copyOf(unfinished);
+    // The ids are left out, because they can be personal data.
+    LOG.info(
+        "The erasure of {} ids in {} is {}",
+        ids.size(),
+        groups,
+        open.isEmpty() ? "complete" : "incomplete");
     String running =
         scope.journal().settings().client().fenceByRecovery()
             ? "until it stops. Its next write fails."

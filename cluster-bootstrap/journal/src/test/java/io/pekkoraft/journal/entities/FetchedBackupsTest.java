@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.cluster.backup.BackupDriver.Tolerance;
 import io.pekkoraft.cluster.backup.BackupProgress;
 import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -162,6 +163,16 @@ class FetchedBackupsTest {
           .cluster()
           .await("two sets", SimulatedEntities.LIMIT, () -> setsIn(backups).size() > 1);
       assertThat(meter("a", "age")).isNaN();
+    }
+  }
+
+  @Test
+  void the_member_logs_that_its_data_was_fetched() throws ClassNotFoundException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      entities.awaitReady("a");
+      Runnable fetch = () -> new OfflineTools(entities.cluster(), work).set("a", backups);
+      assertThat(Warnings.withInfo(Class.forName("io.pekkoraft.host.Backups"), fetch))
+          .anyMatch(line -> line.startsWith("journal: this member hands out a backup"));
     }
   }
 }
