@@ -50,7 +50,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 @StableApi
 public final class DistantGroup implements RaftClient, AutoCloseable {
   private static final Duration SESSION = Duration.ofMinutes(1);
-  private static final Pattern PROCESS = Pattern.compile("pekko://[^@/:]+@[^@/]+:\\d{1,5}");
+  private static final Pattern PROCESS =
+      Pattern.compile("(?:pekko|akka)://[^@/:]+@[^@/]+:\\d{1,5}");
 
   private final RemoteClient client;
 

@@ -117,7 +117,7 @@ public final class RemotingLogger extends Slf4jLogger {
     if (!wrong.lookingAt()) {
       return warning;
     }
-    if (wrong.group("from").startsWith("pekko://" + RemoteAdmin.SEEKER + '@')) {
+    if (wrong.group("from").contains("://" + RemoteAdmin.SEEKER + '@')) {
       RemoteAdmin.present(Adapter.toTyped(context().system()), wrong.group("from"));
       return null;
     }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code bin/raft} against an application that embeds groups and has no HTTP server. */
@@ -336,6 +337,21 @@ class RemoteToolTest {
           .failsWithin(timeout)
           .withThrowableThat()
           .withMessageContaining("the group 'none' has no member at");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'pekko, akka', ''", "akka, akka://"})
+  void an_application_that_still_uses_akkas_protocol_name_is_backed_up(
+      String accepted, String prefix, @TempDir Path backups) {
+    String akka =
+        "pekko.remote { protocol-name = akka, accept-protocol-names = [%s] }".formatted(accepted);
+    try (Systems systems = new Systems(temp, "a")) {
+      Systems.count(start(systems, "a", LOG_WARNINGS + akka), "first");
+      String member = prefix + "127.0.0.1:" + systems.port("a");
+
+      assertDone("a  leader", raft(member, "status"));
+      assertDone("is complete", raft(member, "backup", backups.toString()));
     }
   }
 }

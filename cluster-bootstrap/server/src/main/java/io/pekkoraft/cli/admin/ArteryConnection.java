@@ -49,7 +49,7 @@ public final class ArteryConnection implements AutoCloseable {
 
   private static final Pattern MEMBER =
       Pattern.compile(
-          "(?:pekko://)?(?:(?<system>[^@/:]+)@)?(?<host>[^@/\\[\\]:]+|\\[[^]]+]):(?<port>\\d{1,5})");
+          "(?:(?<protocol>pekko|akka)://)?(?:(?<system>[^@/:]+)@)?(?<host>[^@/\\[\\]:]+|\\[[^]]+]):(?<port>\\d{1,5})");
 
   private final ActorSystem<Void> system;
   private final String hostAndPort;
@@ -69,7 +69,7 @@ public final class ArteryConnection implements AutoCloseable {
   public static ArteryConnection open(String member, @Nullable Path file, Duration wait) {
     Matcher parts = parts(member);
     String hostAndPort = parts.group("host") + ':' + parts.group("port");
-    Config settings = ToolSettings.of(file, hostSeenFrom(parts));
+    Config settings = ToolSettings.of(file, hostSeenFrom(parts), parts.group("protocol"));
     return new ArteryConnection(
         ActorSystem.create(Behaviors.empty(), RemoteAdmin.SEEKER, settings),
         hostAndPort,
@@ -237,7 +237,7 @@ public final class ArteryConnection implements AutoCloseable {
 
   private Located locate(String member) {
     String name = Optional.ofNullable(parts(member).group("system")).orElse(DEFAULT_SYSTEM);
-    String process = "pekko://" + name + '@' + hostAndPort;
+    String process = system.address().protocol() + "://" + name + '@' + hostAndPort;
     Object found = await(first(process));
     if (found instanceof String presented) {
       process = presented;
@@ -311,8 +311,8 @@ public final class ArteryConnection implements AutoCloseable {
     return "no member of pekko-raft answers at "
         + hostAndPort
         + ". Check that this is the member's Artery port, and that the member can connect back to"
-        + " this machine. If the member uses TLS, give its configuration: --config FILE."
-        + " You may also have to give the name of its actor system: --member NAME@"
+        + " this machine. If the member uses TLS or the protocol name akka, give its configuration:"
+        + " --config FILE. You may also have to give the name of its actor system: --member NAME@"
         + hostAndPort;
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ToolSettings {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
+  private static final String PROTOCOL = "pekko.remote.protocol-name";
   private static final String SSL = "pekko.remote.artery.ssl";
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
@@ -38,6 +39,7 @@ final class ToolSettings {
           "org.apache.pekko.stream.SystemMaterializer$"
         ]
         actor.provider = remote
+        remote.accept-protocol-names = [pekko, akka]
         remote.artery { canonical.port = 0, bind.port = "" }
         coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
       }
@@ -50,9 +52,10 @@ final class ToolSettings {
   /**
    * @param file the application's configuration; null for the one that the application would load
    * @param here the local address that routes to the members
+   * @param protocol the protocol name in the member's address; null for the configured one
    * @throws IllegalArgumentException if a setting that the tool needs cannot be read
    */
-  static Config of(@Nullable Path file, InetAddress here) {
+  static Config of(@Nullable Path file, InetAddress here, @Nullable String protocol) {
     Config included = ConfigFactory.parseResources("pekko-raft-application.conf");
     try {
       Config application =
@@ -61,6 +64,10 @@ final class ToolSettings {
               .withFallback(ConfigFactory.defaultReferenceUnresolved())
               .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
       return ConfigFactory.parseString(FIXED)
+          .withFallback(
+              protocol == null
+                  ? application.withOnlyPath(PROTOCOL)
+                  : ConfigFactory.parseMap(Map.of(PROTOCOL, protocol)))
           .withFallback(connection(application, here))
           .withFallback(ConfigFactory.parseMap(Map.of(HOST, literal(here))))
           .withFallback(included)
