@@ -1,6 +1,5 @@
 package io.pekkoraft.cli;
 
-import io.pekkoraft.log.Printable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -11,6 +10,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.log.Printable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -156,7 +156,9 @@ public final class MigrateJournal implements Callable<Integer> {
       }
       system =
           ActorSystem.create(
-              Behaviors.empty(), name, withoutExit(withoutJoining(configuration.get())));
+              Behaviors.empty(),
+              name,
+              withoutExit(withoutJoining(withOtherPlugins(configuration.get()))));
       act(system);
       return 0;
     } catch (OperatorException failure) {
@@ -218,6 +220,15 @@ public final class MigrateJournal implements Callable<Integer> {
     return DowningSettings.holdsLease(config)
         ? ConfigFactory.parseString(WITHOUT_LEASE).withFallback(outside)
         : outside;
+  }
+
+  /**
+   * Marks the mix of plugins as deliberate, because a migration needs them all. A node advises
+   * removing the others only if this setting comes from our included file.
+   */
+  private static Config withOtherPlugins(Config config) {
+    String enabled = "pekko-raft.journal.enabled";
+    return config.withValue(enabled, ConfigValueFactory.fromAnyRef(config.getBoolean(enabled)));
   }
 
   private void act(ActorSystem<?> system) throws ReflectiveOperationException {

@@ -13,6 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cli.MigrateJournal;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.cluster.config.PluginReport;
 import io.pekkoraft.downing.actor.Downing;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.Warnings;
@@ -89,10 +90,11 @@ class MigrationMistakesTest {
     String command = "import --system shop --journal jdbc-journal --snapshots none --states none";
     StringWriter out = new StringWriter();
 
+    Runnable migrate =
+        () -> MigrateJournal.run(() -> config, new PrintWriter(out), command.split(" "));
     List<String> logged =
         Warnings.withInfo(
-            Downing.class,
-            () -> MigrateJournal.run(() -> config, new PrintWriter(out), command.split(" ")));
+            Downing.class, () -> assertThat(Warnings.of(PluginReport.class, migrate)).isEmpty());
 
     assertThat(logged).noneMatch(line -> line.contains("has not joined a Cluster"));
     assertThat(out.toString())
