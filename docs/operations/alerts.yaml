@@ -1,5 +1,5 @@
 # Alerts for Prometheus: add this file to rule_files. They suit scrapes every 15 seconds, or more often.
-# Clusters are kept apart by the job and by the label "cluster" (pekko-raft.node.cluster): make one of the two differ.
+# Clusters are kept apart by the labels "job", "namespace" and "cluster" (pekko-raft.node.cluster): make one of them differ.
 groups:
   - name: pekko-raft
     rules:
@@ -8,10 +8,10 @@ groups:
       - alert: RaftNoLeader
         expr: |
           (
-            group by (job, cluster, group) (pekko_raft_has_leader)
-            or group by (job, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
+            group by (job, namespace, cluster, group) (pekko_raft_has_leader)
+            or group by (job, namespace, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
           )
-          unless on (job, cluster, group) pekko_raft_has_leader == 1
+          unless on (job, namespace, cluster, group) pekko_raft_has_leader == 1
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -19,8 +19,8 @@ groups:
           description: "`raft why` says what is missing: see docs/operations/troubleshoot.md"
       - alert: RaftAllNodesDown
         expr: |
-          group by (job, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
-          unless on (job, cluster, group) pekko_raft_has_leader
+          group by (job, namespace, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
+          unless on (job, namespace, cluster, group) pekko_raft_has_leader
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -28,7 +28,7 @@ groups:
           description: All nodes are down, or Prometheus cannot reach them. If the group was removed on purpose, silence its alerts for a day
       - alert: RaftStalled
         expr: |
-          group by (job, cluster, group) (
+          group by (job, namespace, cluster, group) (
             pekko_raft_index_applied < pekko_raft_index_last
             and changes(pekko_raft_index_applied[1m]) == 0
             and pekko_raft_leads == 1
@@ -48,7 +48,7 @@ groups:
           summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} has raised an alarm"
           description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
       - alert: RaftMemberSilent
-        expr: max by (job, cluster, group, member) (pekko_raft_member_answers) == 0
+        expr: max by (job, namespace, cluster, group, member) (pekko_raft_member_answers) == 0
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -58,7 +58,7 @@ groups:
       - alert: RaftMemberNotWell
         expr: |
           pekko_raft_well == 0
-          unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
+          unless on (job, namespace, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -85,7 +85,7 @@ groups:
             pekko_raft_disk_free_bytes < 2 * pekko_raft_disk_needed_bytes
             or predict_linear(pekko_raft_disk_free_bytes[6h], 86400) < pekko_raft_disk_needed_bytes
           )
-          unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
+          unless on (job, namespace, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -100,7 +100,7 @@ groups:
           description: "Enlarge the disk, or free some space: see docs/storage.md"
       - alert: RaftMoveStuck
         expr: |
-          group by (job, cluster, group) (
+          group by (job, namespace, cluster, group) (
             pekko_raft_journal_move_stalled_seconds > 600
             or increase(pekko_raft_journal_moves_abandoned_total[30m]) > 2
           )
@@ -126,10 +126,10 @@ groups:
       - alert: RaftBackupOverdue
         expr: |
           (
-            min by (job, cluster) (pekko_raft_backup_fetched_age_seconds >= 0)
-            or max by (job, cluster) (pekko_raft_backup_fetched_awaited_seconds)
+            min by (job, namespace, cluster) (pekko_raft_backup_fetched_age_seconds >= 0)
+            or max by (job, namespace, cluster) (pekko_raft_backup_fetched_awaited_seconds)
           )
-          > 2 * max by (job, cluster) (pekko_raft_backup_fetched_interval_seconds)
+          > 2 * max by (job, namespace, cluster) (pekko_raft_backup_fetched_interval_seconds)
         for: 5m
         labels: { severity: warning, backups: fetched }
         annotations:
@@ -149,13 +149,13 @@ groups:
           summary: "{{ $labels.instance }}: the certificate for {{ $labels.use }} has expired, so new connections fail"
           description: "Renew it: see docs/operations/secure.md"
       - alert: RaftJournalFull
-        expr: sum by (job, cluster) (increase(pekko_raft_journal_failed_total{reason="full"}[5m])) > 0
+        expr: sum by (job, namespace, cluster) (increase(pekko_raft_journal_failed_total{reason="full"}[5m])) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: the journal is full, and refuses writes"
           description: "Enlarge the disks, or erase data: see docs/journal.md"
       - alert: RaftJournalFailing
-        expr: sum by (job, cluster, reason) (increase(pekko_raft_journal_failed_total{reason=~"unavailable|overloaded|locked"}[2m])) > 0
+        expr: sum by (job, namespace, cluster, reason) (increase(pekko_raft_journal_failed_total{reason=~"unavailable|overloaded|locked"}[2m])) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -176,7 +176,7 @@ groups:
           summary: "{{ $labels.cluster }}: nodes cannot reach each other, and none can be expelled"
           description: "An expulsion would cost a group its majority. Repair the network: see docs/cluster.md"
       - alert: RaftNodeExpelled
-        expr: max by (job, cluster, cause) (increase(pekko_raft_downing_expulsions_total{cause=~"silent|cut"}[15m])) > 0
+        expr: max by (job, namespace, cluster, cause) (increase(pekko_raft_downing_expulsions_total{cause=~"silent|cut|unheard"}[15m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: a node was expelled as {{ $labels.cause }}"
@@ -191,9 +191,9 @@ groups:
       # The lag is NaN on a node where the projection has stopped. If its source fails, RaftProjectionStuck reports it.
       - alert: RaftProjectionNotRunning
         expr: |
-          group by (job, cluster, projection) (last_over_time(pekko_raft_journal_projection_lag_seconds[1d]))
-          unless on (job, cluster, projection) pekko_raft_journal_projection_lag_seconds >= 0
-          unless on (job, cluster, projection) pekko_raft_journal_projection_stalled_seconds > 0
+          group by (job, namespace, cluster, projection) (last_over_time(pekko_raft_journal_projection_lag_seconds[1d]))
+          unless on (job, namespace, cluster, projection) pekko_raft_journal_projection_lag_seconds >= 0
+          unless on (job, namespace, cluster, projection) pekko_raft_journal_projection_stalled_seconds > 0
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -204,7 +204,7 @@ groups:
           pekko_raft_groups{condition!~"healthy|degraded"} > 0
           or (
             pekko_raft_groups{condition="degraded"} > 0
-            unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
+            unless on (job, namespace, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
           )
         for: 2m
         labels: { severity: warning }

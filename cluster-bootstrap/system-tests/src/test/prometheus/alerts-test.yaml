@@ -58,6 +58,17 @@ tests:
             exp_annotations:
               summary: "shop/kv: member c does not answer its leader"
               description: The group can lose fewer others until it does, or is replaced
+  - name: a staging copy in another namespace of the same job hides nothing
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_has_leader{job="pods", namespace="live", cluster="shop", group="kv", node="a"}', values: "0x20" }
+      - { series: 'pekko_raft_has_leader{job="pods", namespace="staging", cluster="shop", group="kv", node="a"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RaftNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, job: pods, namespace: live, cluster: shop, group: kv }
+            exp_annotations: *noLeaderText
   - name: a leader that applies nothing is critical, and an idle or a busy one or a stuck follower is not
     interval: 15s
     input_series:

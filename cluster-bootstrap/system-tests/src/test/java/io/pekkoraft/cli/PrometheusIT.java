@@ -169,6 +169,7 @@ class PrometheusIT {
         get("label/cluster/values?match[]=", "pekko_raft_term").getStringList("data");
     return expression
         .replace("$job", "raft")
+        .replace("$namespace", "")
         .replace("$cluster", clusters.get(0))
         .replace("$group", "(" + String.join("|", groups) + ")")
         .replace("$__rate_interval", "8s");

@@ -63,7 +63,16 @@ class AlertRulesTest {
     assertThat(expressions).isNotEmpty();
     for (String expression : expressions) {
       assertThat(expression.replace("\\", ""))
-          .doesNotContainPattern("pekko_raft_\\w++(?!\\{job=\"\\$job\", cluster=\"\\$cluster\")");
+          .doesNotContainPattern(
+              "pekko_raft_\\w++(?!\\{job=\"\\$job\", namespace=\"\\$namespace\","
+                  + " cluster=\"\\$cluster\")");
     }
+  }
+
+  @Test
+  void no_alert_mixes_the_series_of_different_clusters() throws IOException {
+    assertThat(find("\\b(?:by|on) \\((.*?)\\)", ALERTS))
+        .isNotEmpty()
+        .allMatch(labels -> labels.startsWith("job, namespace, cluster"));
   }
 }
