@@ -11,6 +11,7 @@ import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -269,6 +270,21 @@ final class ReplicationSerializers {
         majority.add(LogValues.readNode(input));
       }
       return new Outvoted(term, index, majority);
+    }
+  }
+
+  /** Layout: term, index. */
+  static final class OfFlushNotice extends MessageSerializer<FlushNotice> {
+    @Override
+    void write(Output output, FlushNotice notice) {
+      Fields.writeCounter(output, "term", notice.term());
+      Fields.writeCounter(output, "index", notice.index());
+    }
+
+    @Override
+    FlushNotice read(Input input) {
+      long term = Fields.readCounter(input, "term");
+      return new FlushNotice(term, Fields.readCounter(input, "index"));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
@@ -75,6 +76,7 @@ final class WireTypes {
 
     register(kryo, 44, Sleep.class, new SleepSerializers.OfSleep());
     register(kryo, 45, WakeUp.class, new SleepSerializers.OfWakeUp());
+    register(kryo, 46, FlushNotice.class, new ReplicationSerializers.OfFlushNotice());
     register(kryo, 47, Outvoted.class, new ReplicationSerializers.OfOutvoted());
 
     register(kryo, 48, Outcome.Committed.class, new OutcomeSerializers.OfCommitted());

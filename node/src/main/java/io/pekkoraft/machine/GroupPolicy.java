@@ -122,4 +122,12 @@ public enum GroupPolicy {
   public boolean isReadAtFollowers() {
     return this == PARTITION || this == PLACED_PARTITION;
   }
+
+  /**
+   * Whether a follower may commit its own writes before the leader does. The leader's lease then no
+   * longer proves that its state has all confirmed writes, so every read must go through a member.
+   */
+  public boolean commitsAtFollowers() {
+    return this == PARTITION || this == PLACED_PARTITION;
+  }
 }

@@ -39,6 +39,9 @@ public enum Feature {
    */
   KEY_LIMIT(6),
 
+  /** {@link FlushNotice}. */
+  FOLLOWER_COMMIT(7),
+
   /** {@link Outvoted}. */
   OUTVOTING(8);
 

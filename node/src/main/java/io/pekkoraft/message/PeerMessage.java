@@ -122,6 +122,11 @@ public sealed interface PeerMessage extends Carried {
     default R onOutvoted(Outvoted verdict) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + verdict);
     }
+
+    @InternalApi
+    default R onFlushNotice(FlushNotice notice) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + notice);
+    }
   }
 
   // --- the Raft paper: Figures 2 and 13
@@ -808,10 +813,12 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages for putting an idle group to sleep, for waking it, for a leader's resignation, and
-   * about different results. The cases are internal, and a later release may have more.
+   * The messages for putting an idle group to sleep, for waking it, for a leader's resignation and
+   * flushes, and about different results. The cases are internal, and a later release may have
+   * more.
    */
-  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, Outvoted, Resignation {
+  sealed interface AboutSleep extends PeerMessage
+      permits Sleep, WakeUp, Outvoted, Resignation, FlushNotice {
     @Override
     default <R> R accept(Visitor<R> visitor) {
       return visitor.onSleep(this);

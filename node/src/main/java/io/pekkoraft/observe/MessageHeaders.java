@@ -2,6 +2,7 @@ package io.pekkoraft.observe;
 
 import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -65,7 +66,8 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     "SnapshotPart",
     "Sleep",
     "WakeUp",
-    "Outvoted"
+    "Outvoted",
+    "FlushNotice"
   };
 
   int kind;
@@ -218,5 +220,10 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   @Override
   public Boolean onResignation(Resignation m) {
     return read(WireForms.toWire(m));
+  }
+
+  @Override
+  public Boolean onFlushNotice(FlushNotice m) {
+    return set(27, m.index(), 0, 0);
   }
 }

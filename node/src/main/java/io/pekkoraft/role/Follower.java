@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -25,6 +26,7 @@ import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.read.FollowerReads;
 import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
+import io.pekkoraft.rules.CommitRule;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
@@ -47,6 +49,7 @@ public final class Follower extends Role {
   private final LeaderStickiness stickiness;
 
   private boolean hasHeardLeader;
+  private @Nullable FlushNotice flushNotice;
 
   Follower(Subsystems subsystems) {
     super(subsystems);
@@ -173,6 +176,34 @@ public final class Follower extends Role {
 
   private List<LogEntry> entriesToStore(List<LogEntry> entries) {
     return node.isWitness() ? entries.stream().map(LogEntry::forWitness).toList() : entries;
+  }
+
+  // --- committing before the leader (see FlushNotices)
+
+  /** Keeps the notice, because it usually arrives before this member's own flush has ended. */
+  Role onFlushNotice(FlushNotice notice) {
+    flushNotice = notice;
+    commitByNotice();
+    return this;
+  }
+
+  @Override
+  Role onDurable() {
+    commitByNotice();
+    return this;
+  }
+
+  /** Commits nothing if this member or its leader has turned out to have a duplicate process. */
+  private void commitByNotice() {
+    FlushNotice notice = flushNotice;
+    if (notice == null || notice.index() <= state().commitIndex()) {
+      return;
+    }
+    NodeId leader = leader();
+    if (leader != null && !subsystems.peers.doubts(leader)) {
+      long durableMatch = replies.durablyMatched(node.contact().matchedIndex());
+      applying.commitTo(CommitRule.decideAtFollower(state(), notice, durableMatch));
+    }
   }
 
   // --- heartbeats, which are answered without waiting for the disk

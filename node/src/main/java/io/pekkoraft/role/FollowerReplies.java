@@ -76,7 +76,7 @@ final class FollowerReplies {
    * Returns the last matching index that would survive a crash. It is 0 until the current term is
    * on disk, because after a crash the leader of an older term could still replace the entries.
    */
-  private long durablyMatched(long matched) {
+  long durablyMatched(long matched) {
     boolean termDurable = node.durableHardState().term() == node.state().term();
     return termDurable ? Math.min(matched, node.durableIndex()) : 0;
   }

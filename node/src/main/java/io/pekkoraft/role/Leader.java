@@ -215,6 +215,8 @@ public final class Leader extends Role {
     leadership.promised(from, reply.sentNanos(), reply.holdOffNanos());
     replication.onHeartbeatReply(from, reply);
     commit();
+    replication.flushNotices().onHeartbeatReply(from, reply);
+    parts.reads.proceed();
     leadership.prove();
     duties.prepareNewGroup();
     return this;
@@ -229,7 +231,9 @@ public final class Leader extends Role {
   @Override
   Role onDurable() {
     replication.sendToWitnesses();
-    return commit();
+    commit();
+    replication.flushNotices().send();
+    return this;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
@@ -113,6 +114,11 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   public Role onOutvoted(Outvoted verdict) {
     role.subsystems.results.onVerdict(from(), verdict);
     return role;
+  }
+
+  @Override
+  public Role onFlushNotice(FlushNotice notice) {
+    return role instanceof Follower follower ? follower.onFlushNotice(notice) : role;
   }
 
   /** A {@code WakeUp} needs no handler, because its arrival has already woken the member. */

@@ -1,11 +1,12 @@
 package io.pekkoraft.rules;
 
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.state.NodeState;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Decides how far a leader may advance the commit index (Raft 5.3, 5.4.2). */
+/** Decides how far a member may advance the commit index (Raft 5.3, 5.4.2). */
 @InternalApi
 public final class CommitRule {
   private CommitRule() {}
@@ -22,5 +23,21 @@ public final class CommitRule {
     boolean ownTerm =
         reached > leader.commitIndex() && leader.log().termAt(reached) == leader.term();
     return ownTerm ? reached : leader.commitIndex();
+  }
+
+  /**
+   * Applies the same rule at a follower that is a majority together with its leader. {@code
+   * FlushNotices} explains why that is safe.
+   *
+   * @param durableMatch the last index of the leader's log that the follower has on disk
+   * @return the new commit index, or the current one if it cannot advance
+   */
+  public static long decideAtFollower(NodeState follower, FlushNotice notice, long durableMatch) {
+    long onBothDisks = Math.min(notice.index(), durableMatch);
+    boolean commits =
+        onBothDisks > follower.commitIndex()
+            && notice.term() == follower.term()
+            && follower.log().termAt(onBothDisks) == follower.term();
+    return commits ? onBothDisks : follower.commitIndex();
   }
 }

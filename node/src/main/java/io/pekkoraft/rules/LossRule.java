@@ -1,6 +1,7 @@
 package io.pekkoraft.rules;
 
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
@@ -39,6 +40,9 @@ public final class LossRule {
     }
     if (message instanceof Heartbeat heartbeat) {
       return new LogPosition(term, heartbeat.durableIndex());
+    }
+    if (message instanceof FlushNotice notice) {
+      return new LogPosition(term, notice.index());
     }
     boolean votedOrLeads =
         (message instanceof VoteReply reply && reply.verdict().granted())

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One random run with a copied data directory: a member either runs in two processes, or restarts
@@ -53,7 +54,15 @@ final class IdentitySwarm {
    * @throws InvariantViolation if a safety or liveness check fails
    */
   static void run(long seed, String replay) {
+    run(seed, replay, simulation -> {});
+  }
+
+  /**
+   * @param prepare modifies the simulator before the run starts
+   */
+  static void run(long seed, String replay, Consumer<Simulator> prepare) {
     IdentitySwarm swarm = new IdentitySwarm(seed, replay);
+    prepare.accept(swarm.simulation);
     swarm.simulation.limitEvents(2_000_000);
     swarm.simulation.nodes().forEach(SimulatedMember::start);
     swarm.client();

@@ -6,6 +6,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
@@ -105,6 +106,9 @@ final class LogBreaks {
           g.follower.state().commitTo(g.last + 1);
           g.settle(g.follower);
         });
+    breaks.put(
+        "I7 a flush notice goes from a leader to a follower that completes its majority",
+        g -> g.leaves(g.follower, g.other, new FlushNotice(g.term, g.last)));
     breaks.put(
         "I7 a leader commits first, and entries of its own term",
         g -> {

@@ -16,6 +16,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
@@ -180,6 +181,7 @@ final class MessageExamples {
     examples.put(
         "outvoted", new Outvoted(8, 300, List.of(NodeId.of("node-1"), NodeId.of("node-3"))));
     examples.put("wake-up", new WakeUp(8));
+    examples.put("flush-notice", new FlushNotice(8, 300));
     return examples;
   }
 

@@ -18,6 +18,7 @@ class ProductSweepFirstTest {
     FixedSweep.FIRST.run(
         Map.of(
             Situation.ENTITY_REFUSED, "entities",
+            Situation.FLUSH_ANNOUNCED, "entities",
             Situation.NODE_DOWNED, "node leases",
             Situation.IDLE_CLIENT_SERVED, "SLEEP",
             Situation.ERASURE_COMPLETE, "erasure"));

@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import java.io.IOException;
@@ -87,6 +88,14 @@ final class Run {
     deployment = new Deployment(this);
     oldRelease = new OldRelease(this);
     service = new Service(this);
+    world
+        .network()
+        .onSend(
+            flight -> {
+              if (flight.is(FlushNotice.class)) {
+                story.reached(Situation.FLUSH_ANNOUNCED);
+              }
+            });
   }
 
   static Result of(Mix mix) {

@@ -47,6 +47,8 @@ enum Situation {
   RETURN_WITHOUT_SNAPSHOT,
   ENTITY_TIMED_OUT,
   ENTITY_REFUSED,
+  /** The leader of a partition has allowed a follower to commit first. */
+  FLUSH_ANNOUNCED,
   JOURNAL_FULL,
   ALL_DISKS_FULL,
   LOST_OFFSET_REFUSED,

@@ -12,6 +12,7 @@ import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.role.replication.FlushNotices;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.state.NodeState;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ import java.util.List;
  * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must
  * see the commit index as of its arrival, and this member must still have been the leader then. So
  * a majority has to acknowledge a message that was sent after the read arrived. A new leader first
- * commits an entry of its own term, because until then its commit index may be too low.
+ * commits an entry of its own term, because until then its commit index may be too low. It may also
+ * be too low while {@link FlushNotices} are open.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
@@ -70,6 +72,7 @@ public final class LeaderReads {
   private final NodeContext node;
   private final Reads confirmed;
   private final Replication replication;
+  private final FlushNotices notices;
   private final PublishedLeadership leadership;
   private final ReadRounds<Requester> rounds = new ReadRounds<>();
   private long askedNanos;
@@ -81,6 +84,7 @@ public final class LeaderReads {
     this.confirmed = confirmed;
     this.leadership = leadership;
     this.replication = replication;
+    this.notices = replication.flushNotices();
   }
 
   public void take(List<ReadRequest> reads) {
@@ -90,23 +94,23 @@ public final class LeaderReads {
     proceed();
   }
 
-  /** A lease read needs no confirmation from the voters while the lease is valid. */
+  /**
+   * A lease read needs no confirmation from the voters while the lease is valid, unless a follower
+   * may be ahead.
+   */
   private void join(Requester requester, boolean byLease) {
-    if (byLease && leadership.holds()) {
+    if (byLease && leadership.holds() && !notices.isAnyOpen()) {
       requester.onReadIndex(node.state().commitIndex());
     } else {
       rounds.join(requester);
     }
   }
 
-  /**
-   * Records that the commit index covers all writes completed before a majority last confirmed this
-   * leader.
-   */
+  /** Records that the commit index covers all writes completed before the latest provable time. */
   public void proveFreshness() {
     NodeState state = node.state();
     if (state.committed().term() == state.term()) {
-      confirmed.provenFresh(state.commitIndex(), replication.ledUntilNanos());
+      confirmed.provenFresh(state.commitIndex(), notices.completeUntilNanos());
     }
   }
 
@@ -120,8 +124,10 @@ public final class LeaderReads {
   /** Advances the rounds. Called after a new read, a reply from a voter, or a commit. */
   public void proceed() {
     begin();
-    if (rounds.isUnderWay() && replication.ledUntilNanos() - askedNanos >= 0) {
-      rounds.end().forEach(requester -> requester.onReadIndex(readIndex));
+    if (rounds.isUnderWay() && notices.completeUntilNanos() - askedNanos >= 0) {
+      // Both indexes cover the reads, and a follower takes the answer for committed.
+      long index = Math.min(readIndex, node.state().commitIndex());
+      rounds.end().forEach(requester -> requester.onReadIndex(index));
       begin();
     }
   }
@@ -129,7 +135,7 @@ public final class LeaderReads {
   private void begin() {
     NodeState state = node.state();
     if (state.committed().term() == state.term() && rounds.begin()) {
-      readIndex = state.commitIndex();
+      readIndex = notices.highestPossibleCommit();
       askedNanos = replication.confirmLeadership();
     }
   }

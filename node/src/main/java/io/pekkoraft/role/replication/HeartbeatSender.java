@@ -98,7 +98,7 @@ final class HeartbeatSender {
         node.settings().electionTimeoutNanos(),
         // The follower took this clock reading before now, so the result errs on the early side.
         knowsCommitted && heard != null
-            ? heard - (nowNanos - replication.ledUntilNanos())
+            ? heard - (nowNanos - replication.flushNotices().completeUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
         told.hashes().isEmpty() ? 0 : told.through(),
         told.hashes(),

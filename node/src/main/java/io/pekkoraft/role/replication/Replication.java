@@ -44,6 +44,7 @@ public final class Replication {
   private final StoredLogSender storedLog;
   private final SnapshotSender snapshots;
   private final WitnessLimit witnessLimit;
+  private final FlushNotices flushNotices;
   private final ResultVote resultVote;
 
   /** The slices that were just sent, cached for other followers at the same index. */
@@ -70,6 +71,7 @@ public final class Replication {
     this.storedLog = new StoredLogSender(node, compaction, this);
     this.snapshots = new SnapshotSender(node, compaction, clock, this);
     this.witnessLimit = new WitnessLimit(node, stalls, this);
+    this.flushNotices = new FlushNotices(node, placements, clock, this);
     this.resultVote = new ResultVote(node, results, followers);
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
@@ -161,6 +163,10 @@ public final class Replication {
                 voter.equals(node.self()) || peers.knowsStartOf(voter)
                     ? ackedNanos(voter, now)
                     : neverNanos);
+  }
+
+  public FlushNotices flushNotices() {
+    return flushNotices;
   }
 
   long sharedIndex() {

@@ -60,6 +60,19 @@ public final class Placements {
     return placed;
   }
 
+  /** Returns whether the follower has forwarded an entry in the range (after, through]. */
+  public boolean hasAny(NodeId follower, long after, long through) {
+    Deque<Placement> placements = followers.get(follower);
+    if (placements != null) {
+      for (Placement placement : placements) {
+        if (placement.index() > after) {
+          return placement.index() <= through;
+        }
+      }
+    }
+    return false;
+  }
+
   void clear() {
     followers.clear();
   }

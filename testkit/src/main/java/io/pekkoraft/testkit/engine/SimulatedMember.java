@@ -9,6 +9,7 @@ import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.Leader;
@@ -173,7 +174,7 @@ public final class SimulatedMember {
     Subsystems fresh =
         new Subsystems(
             identity,
-            RoleSettings.withDefaults(settings),
+            new RoleSettings(settings, simulation.options().policy(), KeyRoom.FIRST_LIMIT_BYTES),
             simulation.tampering().portsFor(this, started));
     runtime = fresh;
     role = new Recovering(fresh);

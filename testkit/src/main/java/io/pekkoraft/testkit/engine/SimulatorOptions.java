@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.engine;
 
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.NodeSettings;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatorOptions {
   private final RandomGenerator random;
   private boolean ownTransport;
+  private GroupPolicy policy = GroupPolicy.APPLICATION;
   private long sleepAfterNanos;
   private boolean driftsBeyondBound;
   private Function<SimulatedMember, NodeSettings> settingsAtNextStart;
@@ -27,6 +29,15 @@ public final class SimulatorOptions {
     this.random = random;
     this.driftsBeyondBound = drift > settings.driftBound();
     this.settingsAtNextStart = node -> settings;
+  }
+
+  /** Makes the roles follow this policy from their next start on. */
+  public void usePolicy(GroupPolicy policy) {
+    this.policy = policy;
+  }
+
+  GroupPolicy policy() {
+    return policy;
   }
 
   /** Makes processes use the TCP transport from their next start on, as in production. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -213,5 +214,10 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
   @Override
   public PeerMessage onOutvoted(Outvoted verdict) {
     return new Outvoted(term, verdict.index(), verdict.majority());
+  }
+
+  @Override
+  public PeerMessage onFlushNotice(FlushNotice notice) {
+    return new FlushNotice(term, notice.index());
   }
 }

@@ -7,6 +7,8 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.LivesHeard;
 import io.pekkoraft.state.NodeState;
@@ -31,7 +33,7 @@ import java.util.Set;
  */
 public final class CommitChecks {
 
-  /** A committed entry, with the term of the leader that committed it. */
+  /** A committed entry, with the term in which it was committed. */
   private static final class Committed {
     final LogEntry entry;
     final long leaderTerm;
@@ -56,6 +58,14 @@ public final class CommitChecks {
   /** For each member, the peers that it suspects of running twice under the same id. */
   private final Map<SimulatedMember, Set<NodeId>> doubted = new HashMap<>();
 
+  /** The process to which the leader of a term has sent flush notices. */
+  private record Notified(long term, NodeId follower, long bootId) {}
+
+  /** The highest index in the flush notices to each process. */
+  private final Map<Notified, Long> announced = new HashMap<>();
+
+  private long firstAtFollowers;
+
   CommitChecks(Simulator simulation, Invariants invariants, ClientChecks clients) {
     this.simulation = simulation;
     this.invariants = invariants;
@@ -68,8 +78,8 @@ public final class CommitChecks {
   }
 
   /**
-   * Tracks which peers the sender suspects of running twice. A message addressed to the suspected
-   * peer is ignored, because it only relays another member's suspicion.
+   * Checks flush notices, and tracks which peers the sender suspects of running twice. A message
+   * addressed to the suspected peer is ignored, because it only relays another member's suspicion.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
@@ -80,7 +90,28 @@ public final class CommitChecks {
       } else {
         names.remove(heard.member());
       }
+    } else if (envelope.message() instanceof FlushNotice notice) {
+      announces(node, envelope.header(), notice);
     }
+  }
+
+  private void announces(SimulatedMember node, Header header, FlushNotice notice) {
+    NodeId to = header.to();
+    NodeState state = node.state();
+    invariants.check(
+        node.isLeader()
+            && state.configurationPosition().index() <= index()
+            && Quorums.isMajority(state.configuration(), Set.of(node.id(), to)::contains)
+            && !Objects.requireNonNull(doubted.get(node)).contains(to),
+        "I7 a flush notice goes from a leader to a follower that completes its majority",
+        node,
+        () -> notice + " to " + to + " in " + state.configuration());
+    announced.merge(new Notified(notice.term(), to, header.toLife()), notice.index(), Math::max);
+  }
+
+  /** Returns how often a follower has committed an entry before any leader. */
+  public long firstAtFollowers() {
+    return firstAtFollowers;
   }
 
   /** Returns the highest index that any member has committed. */
@@ -164,7 +195,9 @@ public final class CommitChecks {
     long known = Math.min(commit, index());
     safety.commits(node, log, known, hashAt(known));
     if (commit > index()) {
-      firstCommitted(node, state, commit, members);
+      // A follower counts in the committed configuration, for which its flush notice was sent. A
+      // newer one in its log lies after the announced entries.
+      firstCommitted(node, state, commit, node.isLeader() ? members : membersAt(index()));
       invariants.reads().committed(commit);
     }
   }
@@ -177,8 +210,12 @@ public final class CommitChecks {
 
   private void firstCommitted(
       SimulatedMember node, NodeState state, long commit, Configuration members) {
+    // A flush notice lets a follower commit in its leader's place.
+    Notified process = new Notified(state.term(), node.id(), node.running().bootId());
+    boolean isNotified = commit <= announced.getOrDefault(process, 0L);
+    firstAtFollowers += isNotified ? 1 : 0;
     invariants.check(
-        node.isLeader() && state.log().termAt(commit) == state.term(),
+        (node.isLeader() || isNotified) && state.log().termAt(commit) == state.term(),
         "I7 a leader commits first, and entries of its own term",
         node,
         () -> "commit " + index() + " -> " + commit);

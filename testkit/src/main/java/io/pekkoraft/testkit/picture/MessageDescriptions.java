@@ -8,6 +8,7 @@ import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
@@ -180,7 +181,9 @@ public final class MessageDescriptions {
           request(Outvoted.class, "outvoted", "other")
               .field("index", Outvoted::index, INDEX)
               .field("majority", verdict -> verdict.majority().size()),
-          request(Resignation.class, "resign", "other"));
+          request(Resignation.class, "resign", "other"),
+          request(FlushNotice.class, "flushed {index}", "other")
+              .field("index", FlushNotice::index, INDEX));
 
   /** The kinds of messages, as a {@link Recording} needs them. */
   public static final List<Kind> KINDS =

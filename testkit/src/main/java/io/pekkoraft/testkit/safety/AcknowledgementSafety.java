@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.safety;
 
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
@@ -12,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the acknowledgements that followers send to their leaders (invariants I13 and I14). */
+/**
+ * Checks the acknowledgements that followers send to their leaders (invariants I13 and I14). A
+ * leader's flush notice counts as an acknowledgement of its own log.
+ */
 public final class AcknowledgementSafety<M> {
   /** The number of appends remembered per follower, which is far more than can be in flight. */
   static final int REMEMBERED = 16_384;
@@ -57,7 +61,7 @@ public final class AcknowledgementSafety<M> {
     this.violations = violations;
   }
 
-  /** Whether a message tells a leader how much of its log the sender has. */
+  /** Whether a message tells how much of the leader's log the sender has on disk. */
   public static boolean acknowledges(PeerMessage message) {
     return acknowledgedIndex(message) > 0
         || (message instanceof AppendReply reply && reply.success());
@@ -69,6 +73,8 @@ public final class AcknowledgementSafety<M> {
       return reply.success() ? reply.index() : 0;
     } else if (message instanceof HeartbeatReply reply) {
       return reply.matchIndex();
+    } else if (message instanceof FlushNotice notice) {
+      return notice.index();
     }
     return message instanceof InstallSnapshotReply reply && reply.done()
         ? reply.snapshotIndex()

@@ -1,0 +1,25 @@
+package io.pekkoraft.message;
+
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Tells a follower that the leader has its log on disk up to an index, and that the two are a
+ * majority. The type implements {@code AboutSleep} only because the released sealed interface
+ * {@link PeerMessage} cannot get new direct subtypes.
+ *
+ * @param term the leader's term
+ * @param index the last entry on the leader's disk
+ */
+@InternalApi
+public record FlushNotice(long term, long index) implements PeerMessage.AboutSleep {
+  @Override
+  public <R> R accept(Visitor<R> visitor) {
+    return visitor.onFlushNotice(this);
+  }
+
+  /** Returns true, because the message is valid only for the boot id that it is addressed to. */
+  @Override
+  public boolean answers() {
+    return true;
+  }
+}

@@ -1,0 +1,141 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.request.Placements;
+import io.pekkoraft.rules.CommitRule;
+import io.pekkoraft.state.NodeState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Lets a follower commit the writes that it has forwarded, which saves them a round trip. After a
+ * flush, the leader sends that follower a {@link FlushNotice}, and the follower commits the entries
+ * that both have on disk ({@link CommitRule#decideAtFollower}).
+ *
+ * <p><b>No committed entry is lost.</b> An entry is committed once a majority has stored it during
+ * the entry's own term (Raft 5.4.2). The proof (5.4.3) does not depend on which member counts the
+ * copies, or when. The notice proves the leader's copy, and the follower checks its own copy and
+ * the term. The leader sends the notice only if that follower's acknowledgement would complete a
+ * majority, so the rules for learners, restarts and duplicate processes apply unchanged. The
+ * configuration must be committed, so a follower never decides a change of the members. A later
+ * change lies after the announced entries, so every candidate that uses it has those entries.
+ *
+ * <p><b>No read is stale.</b> A follower can now confirm a write that is beyond the leader's commit
+ * index, but only through a notice. A notice is <em>open</em> until the leader has committed its
+ * index. An open notice was certainly unused when it was sent. It was also unused at the time of a
+ * later heartbeat, if the reply of the same process shows no uncommitted entry on its disk. So the
+ * commit index is complete up to the earliest such time among the open notices, and every kind of
+ * read takes its proof from {@link #completeUntilNanos}. A later leader needs no such record,
+ * because it commits an entry of its own before it serves reads.
+ *
+ * <p>A read therefore waits for a disk only if the follower falls silent while its notice is open.
+ * Code that reads the leader's state directly under its lease would bypass the proof, so groups of
+ * the application send no notices.
+ */
+public final class FlushNotices {
+  private static final class OpenNotice {
+    final NodeId follower;
+    final long bootId;
+    final long index;
+
+    /** Until this time on the leader's clock, the notice had not put the follower ahead. */
+    long unusedUntilNanos;
+
+    OpenNotice(NodeId follower, long bootId, long index, long sentNanos) {
+      this.follower = follower;
+      this.bootId = bootId;
+      this.index = index;
+      this.unusedUntilNanos = sentNanos;
+    }
+  }
+
+  private final NodeContext node;
+  private final Placements placements;
+  private final LeaderClock clock;
+  private final Replication replication;
+
+  /** In the order of their indexes. Each notice is for another uncommitted entry. */
+  private final Deque<OpenNotice> open = new ArrayDeque<>();
+
+  FlushNotices(
+      NodeContext node, Placements placements, LeaderClock clock, Replication replication) {
+    this.node = node;
+    this.placements = placements;
+    this.clock = clock;
+    this.replication = replication;
+  }
+
+  /** Notifies the followers that wait for an entry which the leader has just flushed. */
+  public void send() {
+    NodeState state = node.state();
+    if (!node.settings().policy().commitsAtFollowers() || !state.isConfigurationCommitted()) {
+      return;
+    }
+    long known = highestPossibleCommit();
+    long flushed = node.durableIndex();
+    for (Progress progress : replication.followers()) {
+      NodeId to = progress.follower;
+      if (placements.hasAny(to, known, flushed) && mayCommit(to)) {
+        open.addLast(new OpenNotice(to, node.bootIdOf(to), flushed, clock.stamp()));
+        node.send(to, new FlushNotice(state.term(), flushed));
+      }
+    }
+  }
+
+  private boolean mayCommit(NodeId follower) {
+    boolean isCounted = replication.durableMatch(follower) > 0;
+    boolean completesMajority =
+        node.state()
+            .configuration()
+            .isMajority(id -> id.equals(follower) || id.equals(node.self()));
+    return isCounted && completesMajority && node.isUnderstoodBy(follower, Feature.FOLLOWER_COMMIT);
+  }
+
+  /** Called after the leader has counted the reply towards its commit index. */
+  public void onHeartbeatReply(NodeId from, HeartbeatReply reply) {
+    // A follower reports 0 while it stores a snapshot, whatever it has committed before.
+    if (reply.matchIndex() == 0 || reply.matchIndex() > node.state().commitIndex()) {
+      return;
+    }
+    for (OpenNotice notice : stillOpen()) {
+      if (notice.follower.equals(from) && notice.bootId == node.bootIdOf(from)) {
+        notice.unusedUntilNanos = LeaderClock.later(notice.unusedUntilNanos, reply.sentNanos());
+      }
+    }
+  }
+
+  /** Returns whether a follower may have committed more than this leader. */
+  public boolean isAnyOpen() {
+    return !stillOpen().isEmpty();
+  }
+
+  /** Returns the highest index that any member may have committed under this leader. */
+  public long highestPossibleCommit() {
+    return isAnyOpen() ? open.getLast().index : node.state().commitIndex();
+  }
+
+  /**
+   * Returns the latest time such that the leader's commit index covers all entries that any member
+   * had committed by then. The result is valid once an entry of this term is committed.
+   */
+  public long completeUntilNanos() {
+    long until = replication.ledUntilNanos();
+    for (OpenNotice notice : stillOpen()) {
+      if (notice.unusedUntilNanos - until < 0) {
+        until = notice.unusedUntilNanos;
+      }
+    }
+    return until;
+  }
+
+  private Deque<OpenNotice> stillOpen() {
+    while (!open.isEmpty() && open.getFirst().index <= node.state().commitIndex()) {
+      open.removeFirst();
+    }
+    return open;
+  }
+}

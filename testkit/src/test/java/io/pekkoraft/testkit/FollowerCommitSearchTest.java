@@ -1,0 +1,63 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.testkit.ForwardedWrite.Event;
+import io.pekkoraft.testkit.ForwardedWrite.Group;
+import io.pekkoraft.testkit.ForwardedWrite.Move;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Plays every order of the flushes and messages of a {@link ForwardedWrite}, with at most one other
+ * event at any place. Every beginning of an order is played too, which covers lost messages. Orders
+ * that no member can tell apart are played once.
+ */
+@Tag("sweep")
+class FollowerCommitSearchTest {
+  private final Set<List<List<Move>>> played = new HashSet<>();
+  private int firstAtFollower;
+
+  @ParameterizedTest
+  @EnumSource
+  void in_every_group_and_order_no_write_is_lost_and_no_read_is_stale(Group group) {
+    search(group, Event.NONE, List.of());
+
+    assertThat(firstAtFollower > 0).isEqualTo(group.commitsAtFollower);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void an_event_at_any_place_loses_no_write_and_makes_no_read_stale(Event event) {
+    search(Group.THREE_VOTERS, event, List.of());
+
+    assertThat(firstAtFollower).isPositive();
+  }
+
+  private void search(Group group, Event event, List<Move> order) {
+    if (!played.add(List.of(seenBy("a", order), seenBy("b", order)))) {
+      return;
+    }
+    ForwardedWrite write = new ForwardedWrite(group, event, group + ", " + event + ", " + order);
+    order.forEach(write::play);
+    List<Move> possible = write.possibleMoves();
+    if (event == Event.NONE || order.contains(Move.EVENT)) {
+      write.readAndRecover();
+      firstAtFollower += write.wasCommittedFirstAtFollower() ? 1 : 0;
+    }
+    for (Move next : possible) {
+      List<Move> longer = new ArrayList<>(order);
+      longer.add(next);
+      search(group, event, longer);
+    }
+  }
+
+  private static List<Move> seenBy(String member, List<Move> order) {
+    return order.stream().filter(move -> move.members.contains(member)).toList();
+  }
+}
