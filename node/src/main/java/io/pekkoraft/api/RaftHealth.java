@@ -1,6 +1,8 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.role.snapshot.LogBudget;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +16,13 @@ import org.jspecify.annotations.Nullable;
  *     that the member has caught up and votes again, so that the next member may be stopped. The
  *     limit of two seconds applies to {@link RaftStatus#age}
  * @param reason why the member is not ready. For a ready member it is empty, unless snapshots are
- *     failing and the log is therefore filling up
+ *     failing and the log is therefore filling up, or some requests to the replicated journal fail
  */
 @StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {
 
   /** A member is not ready if its state may be staler than this. */
   private static final Duration MAX_AGE = Duration.ofSeconds(2);
-
-  /** The phrase by which a status reports that snapshots fail. */
-  private static final String UNWRITABLE = "no snapshot can be written";
-
-  /** The phrase by which a status reports that the other members contradict its results. */
-  private static final String OUTVOTED = "on which a majority agrees";
 
   /** Alive and ready. This is also the health of a process without members. */
   public static final RaftHealth GOOD = new RaftHealth(true, true, "");
@@ -37,7 +33,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (why != null) {
       return new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
     }
-    return status.reason().contains(UNWRITABLE)
+    return status.reason().contains(LogBudget.UNWRITABLE)
         ? new RaftHealth(true, true, status.reason())
         : GOOD;
   }
@@ -50,7 +46,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (!serves
         || status.removed()
         || status.stopped() != null
-        || status.reason().contains(OUTVOTED)) {
+        || status.reason().contains(ResultHashes.OUTVOTED)) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
     }
     if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {

@@ -22,9 +22,13 @@ public final class ResultHashes {
   private static final int KEPT = 4 * BLOCK;
   private static final int FACTOR = 0x9E3779B1;
 
-  /** {@link io.pekkoraft.api.RaftHealth} looks for the first words of this text. */
+  /** The phrase by which a status reports that the other members contradict its results. */
+  public static final String OUTVOTED = "on which a majority agrees";
+
   private static final String CONSEQUENCE =
-      ", on which a majority agrees. It neither leads nor answers reads: fix the state machine, and"
+      ", "
+          + OUTVOTED
+          + ". It neither leads nor answers reads: fix the state machine, and"
           + " give this member an empty data directory";
 
   /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */

@@ -2,6 +2,7 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import io.pekkoraft.role.snapshot.LogBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -128,7 +129,8 @@ final class RoundTripCheck {
   private void report(UnserializableException failure) {
     String error = String.valueOf(failure.getMessage());
     finding =
-        "no snapshot can be written, so the log will fill up. Send a command that removes the"
+        LogBudget.UNWRITABLE
+            + ", so the log will fill up. Send a command that removes the"
             + " value, or correct the serializer. The cause is that "
             + error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
     if (!hasFailed) {

@@ -62,6 +62,9 @@ public interface SystemService {
   /** Returns the health of the service itself, apart from that of its members. */
   CompletionStage<RaftHealth> health();
 
+  /** Says why requests of this process to the service fail; empty if nothing shows that. */
+  String obstacle();
+
   /**
    * Runs the removal of a node from this process's groups, unless the service still needs the node.
    *

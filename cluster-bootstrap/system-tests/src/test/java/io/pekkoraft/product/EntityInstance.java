@@ -94,6 +94,10 @@ final class EntityInstance {
             Behaviors.setup(this::supervise), "entity" + began, Props.empty());
   }
 
+  boolean hasFailed() {
+    return hasEnded && !isStopping;
+  }
+
   boolean hasEnded() {
     return hasEnded;
   }

@@ -1,5 +1,7 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -79,17 +81,43 @@ final class EntityWorkload implements Workload {
     private final LongConsumer onConfirmed;
     private @Nullable EntityInstance instance;
 
+    /** The time since which the entity has only failed beside a good health, or -1. */
+    private long unreportedSince = -1;
+
     Slot(AppProcess process, EntityInstance.Kind kind, LongConsumer onConfirmed) {
       this.process = process;
       this.kind = kind;
       this.onConfirmed = onConfirmed;
     }
 
+    private void confirmed(long began) {
+      unreportedSince = -1;
+      onConfirmed.accept(began);
+    }
+
+    /** A node may need one request timeout and a few seconds to confirm a failure. */
+    private void checkAfterFailure(RaftHealth health) {
+      long faultsEnded = run.service.checkBegan();
+      if (faultsEnded < 0 || !health.equals(RaftHealth.GOOD)) {
+        unreportedSince = -1;
+      } else if (unreportedSince < faultsEnded) {
+        unreportedSince = run.now();
+      } else {
+        run.require(
+            run.now() - unreportedSince < requestTimeout(run.mix).plusSeconds(5).toNanos(),
+            Invariant.HEALTH_TELLS,
+            () -> kind.id() + " keeps failing at " + process.node + ", whose health is good");
+      }
+    }
+
     void act() {
       EntityInstance running = instance;
       if (running == null || running.hasEnded()) {
+        if (running != null && running.hasFailed() && !kind.isContested()) {
+          process.then(PekkoRaft.get(process.system).health(), this::checkAfterFailure);
+        }
         if (!kind.isContested() || run.chance(0.1)) {
-          instance = new EntityInstance(run, process, kind, onConfirmed);
+          instance = new EntityInstance(run, process, kind, this::confirmed);
         }
         return;
       }

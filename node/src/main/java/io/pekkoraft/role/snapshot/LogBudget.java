@@ -18,6 +18,9 @@ import java.util.List;
  */
 public final class LogBudget {
 
+  /** A status has no field for failing snapshots, so its reason reports them with this phrase. */
+  public static final String UNWRITABLE = "no snapshot can be written";
+
   /**
    * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag,
    * and then accepts no more commands, whether from clients or from the leader.
@@ -184,7 +187,8 @@ public final class LogBudget {
     if (!isUnwritable()) {
       return "";
     }
-    return "no snapshot can be written, so the log "
+    return UNWRITABLE
+        + ", so the log "
         + (awaitsRepair()
             ? "has filled pekko-raft.retained-log-bytes and snapshots.kept-log-bytes, and takes"
                 + " only a few commands a second. Pause the other senders, and repeat a command"

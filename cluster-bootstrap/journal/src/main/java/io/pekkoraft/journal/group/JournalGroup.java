@@ -198,6 +198,11 @@ public final class JournalGroup implements SystemService {
                     : CompletableFuture.completedFuture(placement == null ? RaftHealth.GOOD : own));
   }
 
+  @Override
+  public String obstacle() {
+    return readiness.obstacle();
+  }
+
   /** Returns the partition whose group has this name. */
   public Optional<JournalPartition> partition(String group) {
     return partitions.stream().filter(it -> it.name().equals(group)).findFirst();
@@ -235,6 +240,7 @@ public final class JournalGroup implements SystemService {
     if (present == null) {
       present = separateClients();
       here.system().classicSystem().registerOnTermination(present::close);
+      readiness.watch(present, ClientScheduler.of(here.system()));
       clients = present;
     }
     return present;

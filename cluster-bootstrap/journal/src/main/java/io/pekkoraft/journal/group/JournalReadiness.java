@@ -5,8 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
 import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.PageQuery;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each replica that this node should have is ready.
  *   <li>Each partition has answered once since the start, and at least one works now. If all had to
  *       work, one failed partition would make every node unready.
+ *   <li>No {@link WorkTrial} fails in a partition that this node stores.
  *   <li>No partition is locked by an import.
  * </ul>
  *
@@ -48,12 +52,45 @@ final class JournalReadiness {
    */
   private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
 
+  /** The trials in the order of the partitions; empty until the clients have started. */
+  private volatile List<WorkTrial> trials = List.of();
+
   /**
    * @param placement null if every member stores every partition
    */
   JournalReadiness(List<JournalPartition> partitions, @Nullable PlacementGroup placement) {
     this.partitions = partitions;
     this.placement = placement;
+  }
+
+  void watch(JournalClients clients, ClientScheduler scheduler) {
+    trials =
+        IntStream.range(0, partitions.size())
+            .mapToObj(i -> new WorkTrial(partitions.get(i).name(), clients.all().get(i)))
+            .toList();
+    WorkTrial.drive(scheduler, trials);
+  }
+
+  /** Says why some entities of this process cannot work; empty if nothing shows that. */
+  String obstacle() {
+    return locks.containsValue(MigrationLock.Mode.IMPORT)
+        ? LOCKED
+        : trials.stream()
+            .map(trial -> trial.health().reason())
+            .filter(reason -> !reason.isEmpty())
+            .findFirst()
+            .orElse("");
+  }
+
+  private RaftHealth ofTrials() {
+    List<RaftHealth> results = trials.stream().map(WorkTrial::health).toList();
+    boolean isAnyWorking = results.stream().anyMatch(RaftHealth::ready);
+    for (int i = 0; i < results.size(); i++) {
+      if (!results.get(i).ready() && (!isAnyWorking || partitions.get(i).hosted() != null)) {
+        return results.get(i);
+      }
+    }
+    return new RaftHealth(true, true, obstacle());
   }
 
   boolean hasAnswered(JournalPartition partition) {
@@ -88,7 +125,7 @@ final class JournalReadiness {
         all = all.and(new RaftHealth(true, false, partition.name() + " has not answered yet"));
       }
     }
-    return all;
+    return all.ready() ? ofTrials() : all;
   }
 
   /** Reads the partition's lock, and completes with whether the partition works. */
