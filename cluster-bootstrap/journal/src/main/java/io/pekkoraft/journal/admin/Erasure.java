@@ -37,6 +37,11 @@ public final class Erasure extends JournalValue {
     return tree.texts("unknownIds");
   }
 
+  /** Returns the ids whose sharded entities were running, and have been stopped. */
+  public List<String> stoppedEntities() {
+    return tree.texts("stoppedEntities");
+  }
+
   /** Returns the nodes whose stores and logs were rewritten. */
   public List<String> cleanedNodes() {
     return tree.texts("cleanedNodes");

@@ -174,8 +174,8 @@ public final class JournalAdmin {
    * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
    * its handler has stopped.
    *
-   * <p>The pause is stored but the stage fails in two cases: the handler is still working at the
-   * timeout, or the projection is not running on any reachable node. The call can be repeated.
+   * <p>The pause is stored but the stage fails if the handler is still working at the timeout, a
+   * node does not answer, or the projection runs nowhere. The call can be repeated.
    */
   public CompletionStage<Done> pause(String name, String key) {
     return control(OperatorJob.PAUSE.request(), name, key);
@@ -218,8 +218,9 @@ public final class JournalAdmin {
 
   /**
    * Deletes the events, snapshots and durable states of up to 1,000 ids, and waits until their
-   * bytes have left the stores and logs of all members. Stop the entities first. It also works in a
-   * full journal, and can be repeated.
+   * bytes have left the stores and logs of all members. Sharded entities whose persistence id is
+   * {@code type|id} are stopped; stop others first. It also works in a full journal, and can be
+   * repeated.
    *
    * @param wait the timeout for this call. Each member rewrites the whole store of each affected
    *     partition, so allow enough time, and pass many ids at once

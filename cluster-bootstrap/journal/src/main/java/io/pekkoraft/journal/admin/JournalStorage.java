@@ -28,6 +28,11 @@ public final class JournalStorage extends JournalValue {
     return tree.texts("silentNodes");
   }
 
+  /** Describes each node that has answered with an error. Such a member also counts as silent. */
+  public List<String> failures() {
+    return tree.texts("failures");
+  }
+
   /**
    * Returns the time of the newest complete backup set that {@code raft backup} has fetched, or
    * that is in any node's {@code pekko-raft.backup.directory}.

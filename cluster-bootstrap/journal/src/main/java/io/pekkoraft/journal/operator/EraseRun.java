@@ -16,9 +16,12 @@ import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.query.JournalInventory;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -33,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Each id is opened with a fresh boot id, which fences a running entity, and its data is
  *       deleted. The highest sequence number remains, so that a delayed write cannot restart the
  *       history.
+ *   <li>Each Cluster node stops the entities. Stopped earlier, they could recover the old state.
  *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
  *   <li>No member needs the older log entries now, so each node drops them and rewrites its log.
  *   <li>A final check verifies that no partition has moved and no id was written meanwhile.
@@ -42,6 +46,7 @@ final class EraseRun {
   private static final Logger LOG = LoggerFactory.getLogger(EraseRun.class);
   private static final int MAX_IDS = 1000;
   private static final int PARALLELISM = 32;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion.
@@ -53,6 +58,7 @@ final class EraseRun {
   private final List<String> ids;
   private final List<String> groups;
   private final Set<String> unknown = new ConcurrentSkipListSet<>();
+  private final Set<String> stopped = new ConcurrentSkipListSet<>();
   private final Set<String> cleaned = new ConcurrentSkipListSet<>();
   private final Set<String> unfinished = new ConcurrentSkipListSet<>();
 
@@ -88,7 +94,7 @@ final class EraseRun {
             deleted ->
                 scope
                     .limit()
-                    .bound(removeBytes())
+                    .bound(removeCopies())
                     .handle(
                         (done, failure) -> {
                           if (failure != null) {
@@ -171,11 +177,12 @@ final class EraseRun {
         && refused.reason() == JournalRequestException.Reason.FENCED;
   }
 
-  private CompletionStage<?> removeBytes() {
+  private CompletionStage<?> removeCopies() {
     return NodeSurvey.take(scope)
         .thenCompose(
             before ->
-                askHolders(before, OperatorJob.PURGE_STORES)
+                stopEntities(before)
+                    .thenCompose(done -> askHolders(before, OperatorJob.PURGE_STORES))
                     .thenCompose(purged -> purgeLogs(before, purged))
                     .thenCompose(done -> NodeSurvey.take(scope))
                     .thenAccept(after -> noteMoves(before, after)))
@@ -190,7 +197,42 @@ final class EraseRun {
                                 now ->
                                     now.hasData()
                                         && unfinished.add(
-                                            "'" + id + "' was written again. Stop its entity."))));
+                                            "'" + id + "' was written again. Stop its senders."))));
+  }
+
+  private CompletionStage<Void> stopEntities(NodeSurvey survey) {
+    // A node of 0.4.0 reports no Cluster, but the others list it.
+    Set<String> nodes = new TreeSet<>();
+    survey.reports().forEach(report -> nodes.addAll(report.texts("cluster")));
+    nodes.retainAll(survey.reports().stream().map(report -> report.text("address")).toList());
+    return scope
+        .each(nodes, PARALLELISM, node -> stopEntitiesAt(survey, node))
+        .thenCompose(done -> survey.missingClusterNodes())
+        .thenAccept(
+            missing ->
+                missing.stream()
+                    .filter(node -> !survey.allHolders().contains(node)) // The purge names those.
+                    .forEach(
+                        node ->
+                            unfinished.add(
+                                survey.whyMissing(node)
+                                    + " It may still run the entities. Restart it, or let the"
+                                    + " Cluster remove it.")));
+  }
+
+  private CompletionStage<Boolean> stopEntitiesAt(NodeSurvey survey, String node) {
+    List<String> deleted = ids.stream().filter(id -> !unknown.contains(id)).toList();
+    Duration timeout = Collections.min(List.of(STOP_TIMEOUT, scope.limit().leftWithMargin()));
+    return scope
+        .endpoint()
+        .ask(node, OperatorJob.STOP_ENTITIES.request().with("ids", deleted), timeout)
+        .handle(
+            (answer, failure) ->
+                failure == null
+                    ? stopped.addAll(answer.texts("stopped"))
+                    : unfinished.add(
+                        "Node %s has not stopped the entities: %s"
+                            .formatted(survey.nameOf(node), OperatorEndpoint.describe(failure))));
   }
 
   private CompletionStage<Void> purgeLogs(NodeSurvey survey, List<String> purged) {
@@ -212,8 +254,7 @@ final class EraseRun {
   private CompletionStage<Optional<String>> ask(NodeSurvey survey, String node, OperatorJob job) {
     FieldTree report = survey.storageNodes().get(node);
     if (report == null) {
-      unfinished.add(
-          "Node " + node + " does not answer. Start it, or remove it and destroy its disk.");
+      unfinished.add(survey.whyMissing(node) + " Start it, or remove it and destroy its disk.");
       return completedFuture(Optional.empty());
     }
     return scope
@@ -266,6 +307,7 @@ final class EraseRun {
         .with("unfinished", open)
         .with("unknownIds", unknown)
         .with("cleanedNodes", cleaned)
+        .with("stoppedEntities", stopped)
         .with(
             "remains",
             List.of(
@@ -275,6 +317,8 @@ final class EraseRun {
                 "Earlier backups and exports, and the disks of removed nodes. Erase the id again"
                     + " after a restore.",
                 "What projections have copied into read models.",
-                "The state in the memory of a running entity, " + running));
+                "The state in the memory of an entity that is not sharded, or whose persistence id"
+                    + " is not TYPE|ID, "
+                    + running));
   }
 }

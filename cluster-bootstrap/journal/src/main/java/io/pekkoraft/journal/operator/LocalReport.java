@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.callback.Completions;
+import io.pekkoraft.cluster.address.ClusterAddresses;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.cluster.backup.FetchedBackups;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Cluster;
 
 /** Describes this node for a {@link NodeSurvey}. Thread-safe. */
 final class LocalReport {
@@ -67,6 +67,7 @@ final class LocalReport {
             .with("address", system.address())
             .with("journal", identityOf(journal))
             .with("peers", peers())
+            .with("cluster", ClusterAddresses.all(system))
             .with("replicas", statuses.map(this::replica).toList())
             .with("projections", ProjectionList.runningIn(system));
     DiskSpace disk = journal.localGroups().diskSpace();
@@ -106,12 +107,7 @@ final class LocalReport {
   private Set<String> peers() {
     Set<String> peers = new TreeSet<>(journal.here().book().addresses().values());
     peers.addAll(Transport.of(system).connected());
-    if (system.classicSystem().hasExtension(Cluster.lookup())) {
-      Cluster.get(system)
-          .state()
-          .getMembers()
-          .forEach(node -> peers.add(node.address().toString()));
-    }
+    peers.addAll(ClusterAddresses.all(system));
     return peers;
   }
 

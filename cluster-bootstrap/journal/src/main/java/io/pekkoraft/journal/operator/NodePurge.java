@@ -73,7 +73,10 @@ final class NodePurge {
         // A restore or a recovery keeps the former directory inside or beside the new one.
         Path directory = data.path().toRealPath();
         noteCopies(directory, "kept-");
-        noteCopies(directory.resolve("..").normalize(), directory.getFileName() + ".kept-");
+        Path parent = directory.resolve("..").normalize();
+        noteCopies(parent, directory.getFileName() + ".kept-");
+        // The manual has the operator give this name to the directories of the other members.
+        noteCopies(parent, directory.getFileName() + ".old");
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);

@@ -1,6 +1,9 @@
 package io.pekkoraft.journal.operator;
 
 import io.pekkoraft.cluster.SystemGroup;
+import io.pekkoraft.cluster.address.ClusterAddresses;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -15,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Collects a {@link LocalReport} from every reachable node. Reports list further nodes. */
@@ -24,6 +29,12 @@ final class NodeSurvey {
   private final RequestScope scope;
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final Map<String, FieldTree> reports = new ConcurrentSkipListMap<>();
+
+  /** The processes that have sent no report, although they may use the journal. */
+  private final Set<String> missing = new ConcurrentSkipListSet<>();
+
+  /** The errors of the missing processes that have answered. */
+  private final Map<String, String> errors = new ConcurrentSkipListMap<>();
 
   private NodeSurvey(RequestScope scope) {
     this.scope = scope;
@@ -48,11 +59,11 @@ final class NodeSurvey {
   }
 
   private CompletableFuture<Void> ask(String process) {
-    Duration timeout = Collections.min(List.of(ANSWERS_WITHIN, scope.limit().left().dividedBy(2)));
+
     return scope
         .endpoint()
-        .ask(process, OperatorJob.REPORT.request(), timeout)
-        .exceptionally(silent -> FieldTree.EMPTY)
+        .ask(process, OperatorJob.REPORT.request(), timeout())
+        .exceptionally(failure -> noteMissing(process, failure))
         .thenCompose(
             report -> {
               if (!report.text("journal").equals(LocalReport.identityOf(scope.journal()))) {
@@ -62,6 +73,63 @@ final class NodeSurvey {
               return askAll(report.texts("peers"));
             })
         .toCompletableFuture();
+  }
+
+  private Duration timeout() {
+    return Collections.min(List.of(ANSWERS_WITHIN, scope.limit().left().dividedBy(2)));
+  }
+
+  private FieldTree noteMissing(String process, Throwable failure) {
+    missing.add(process);
+    if (!(ScalaFutures.cause(failure).getCause() instanceof TimeoutException)) {
+      errors.put(process, OperatorEndpoint.describe(failure));
+    }
+    return FieldTree.EMPTY;
+  }
+
+  /** Returns the names of the Cluster's nodes that may use the journal, and have sent no report. */
+  CompletionStage<List<String>> missingClusterNodes() {
+    Set<String> nodes = new TreeSet<>(ClusterAddresses.all(scope.system()));
+    reports().forEach(report -> nodes.addAll(report.texts("cluster")));
+    nodes.retainAll(missing);
+    return scope
+        .each(
+            nodes,
+            Math.max(1, nodes.size()),
+            node ->
+                scope
+                    .endpoint()
+                    .isAbsentAt(node, timeout())
+                    .thenApply(isAbsent -> isAbsent ? List.<String>of() : List.of(nameOf(node))))
+        .thenApply(all -> all.stream().flatMap(List::stream).toList());
+  }
+
+  /** Returns the ids of the journal's members that have sent no report. */
+  List<String> missingMembers() {
+    Set<String> reported = storageNodes().keySet();
+    return groups()
+        .flatMap(group -> view(group).texts("members").stream())
+        .filter(id -> !reported.contains(id))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns a sentence that says why the node with this name has sent no report. */
+  String whyMissing(String node) {
+    return errors.entrySet().stream()
+        .filter(error -> nameOf(error.getKey()).equals(node))
+        .map(error -> "Node " + node + " has failed to report (" + error.getValue() + ").")
+        .findFirst()
+        .orElse("Node " + node + " does not answer.");
+  }
+
+  /** Returns the id of a member, or the address of any other process. */
+  String nameOf(String process) {
+    return scope.journal().here().book().membersAt(process).stream()
+        .map(NodeId::value)
+        .findFirst()
+        .orElse(process);
   }
 
   Collection<FieldTree> reports() {
@@ -125,14 +193,8 @@ final class NodeSurvey {
                 .map(this::partition)
                 .toList())
         .with("nodes", nodes.values().stream().map(NodeSurvey::node).toList())
-        .with(
-            "silentNodes",
-            groups()
-                .flatMap(group -> view(group).texts("members").stream())
-                .filter(id -> !nodes.containsKey(id))
-                .distinct()
-                .sorted()
-                .toList())
+        .with("silentNodes", missingMembers())
+        .with("failures", errors.keySet().stream().map(this::nameOf).map(this::whyMissing).toList())
         .with(
             "lastBackup",
             reports().stream()

@@ -19,12 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,11 +129,29 @@ public final class OperatorEndpoint implements Extension {
 
   static String describe(Throwable failure) {
     Throwable cause = ScalaFutures.cause(failure);
-    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    // The message of an Error, such as the name of a missing method, says little without its type.
+    return cause instanceof Error
+        ? cause.toString()
+        : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+
+  /** Completes with true if a process confirms in time that it has no endpoint. */
+  CompletionStage<Boolean> isAbsentAt(String process, Duration timeout) {
+    return Patterns.ask(
+            system.classicSystem().actorSelection(process + "/system/" + NAME),
+            new Identify(process),
+            timeout)
+        .handleAsync(
+            (answer, silent) ->
+                answer instanceof ActorIdentity identity && identity.getActorRef().isEmpty(),
+            system.executionContext());
   }
 
   private CompletionStage<FieldTree> carryOut(FieldTree request, TimeLimit limit) {
     OperatorRequests present = requests;
+    if (present == null && request.text("job").equals(OperatorJob.REPORT.name())) {
+      return completedFuture(FieldTree.EMPTY); // A survey also reaches tools, which is no failure.
+    }
     return present == null
         ? failedFuture(
             new JournalAdminException(own + " does not use the replicated journal.", false))

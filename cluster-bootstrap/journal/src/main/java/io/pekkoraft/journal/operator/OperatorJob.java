@@ -22,7 +22,8 @@ public enum OperatorJob {
   /** This job and the following ones apply only to the receiving node. */
   REPORT,
   PURGE_STORES,
-  PURGE_LOG;
+  PURGE_LOG,
+  STOP_ENTITIES;
 
   public FieldTree request() {
     return FieldTree.EMPTY.with("job", name());

@@ -1,6 +1,8 @@
 package io.pekkoraft.journal.operator;
 
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.group.ShardedEntities;
+import java.util.HashSet;
 import java.util.concurrent.CompletionStage;
 
 /** Hands each request to the class that carries it out. */
@@ -30,6 +32,12 @@ final class OperatorRequests {
       case PAUSE, RESUME, SKIP, RESET -> new ProjectionChange(scope, request).run();
       case ERASE -> new EraseRun(scope, request.texts("ids")).run();
       case REPORT -> reports.report();
+      case STOP_ENTITIES ->
+          ShardedEntities.stop(
+                  scope.system(),
+                  new HashSet<>(request.texts("ids"))::contains,
+                  limit.leftWithMargin())
+              .thenApply(stopped -> FieldTree.EMPTY.with("stopped", stopped));
       case PURGE_STORES -> new NodePurge(scope, request.texts("groups")).stores();
       case PURGE_LOG -> new NodePurge(scope, request.texts("groups")).log();
     };

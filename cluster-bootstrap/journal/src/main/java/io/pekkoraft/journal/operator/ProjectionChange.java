@@ -15,9 +15,11 @@ import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.TimestampOffset;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>The node that runs the projection stops it for the change, so that the change takes effect at
  * once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is
  * sent to every node that runs the projection, and succeeds only when the handler has stopped on
- * all reachable nodes.
+ * all members and all nodes of the Cluster.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
@@ -121,7 +123,23 @@ final class ProjectionChange {
     FieldTree wait = request.with("waits", true);
     return scope
         .each(nodes, nodes.size(), node -> scope.endpoint().ask(node, wait, scope.limit().left()))
-        .thenApply(all -> FieldTree.EMPTY);
+        .thenCompose(all -> survey.missingClusterNodes())
+        .thenApply(missing -> requireAllAnswered(survey, missing));
+  }
+
+  private FieldTree requireAllAnswered(NodeSurvey survey, List<String> missingInCluster) {
+    Set<String> missing = new TreeSet<>(missingInCluster);
+    missing.addAll(survey.missingMembers());
+    if (!missing.isEmpty()) {
+      throw new JournalAdminException(
+          storedBut()
+              + "an earlier instance may still be working. "
+              + missing.stream().map(survey::whyMissing).collect(Collectors.joining(" "))
+              + " If such a node's process has ended, nothing more is needed. Otherwise stop it, or"
+              + " pause again when it answers.",
+          true);
+    }
+    return FieldTree.EMPTY;
   }
 
   private String storedBut() {

@@ -91,7 +91,13 @@ class ErasureOnRocksDbTest {
       assertThat(erasure.unfinished()).singleElement().asString().contains("a.kept-1");
       assertThat(DataFileSearch.find(systems.data("a"), EVENT)).isEmpty();
 
-      Files.move(systems.data("a").resolveSibling("a.kept-1"), directory.resolve("taken away"));
+      Path old = systems.data("a").resolveSibling("a.old");
+      Files.move(old.resolveSibling("a.kept-1"), old);
+      assertThat(await(JournalAdmin.get(a).erase(List.of("Diary|1"), LIMIT)).unfinished())
+          .singleElement()
+          .asString()
+          .contains("a.old");
+      Files.move(old, directory.resolve("taken away"));
       assertThat(await(JournalAdmin.get(a).erase(List.of("Diary|1"), LIMIT)).unfinished())
           .isEmpty();
     }

@@ -14,6 +14,7 @@ import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -256,6 +257,36 @@ class ProjectionControlTest {
     cluster.isolate("b");
     assertThat(world.failureOf(beginPause())).hasMessageContaining("no node that answers");
     assertThat(status().isPaused()).isTrue();
+  }
+
+  @Test
+  void a_pause_fails_while_a_member_is_silent_although_another_node_runs_the_projection() {
+    try (ApplicationCluster three =
+        ApplicationTestKit.of(system -> {})
+            .config("include classpath(\"pekko-raft-journal.conf\")")
+            .start()) {
+      three.on(
+          "a", system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
+      three.elapse(Duration.ofSeconds(3));
+      Supplier<String> pause =
+          () ->
+              three.await(
+                  "the pause",
+                  QueryCluster.LIMIT,
+                  three.<CompletionStage<String>>on(
+                      "a",
+                      system ->
+                          JournalAdmin.get(system)
+                              .pause(NAME, KEY)
+                              .handle(
+                                  (done, failure) ->
+                                      failure == null ? "done" : failure.toString())));
+
+      three.pause("c");
+      assertThat(pause.get()).contains("is stored, but", "Node c does not answer");
+      three.resume("c");
+      assertThat(pause.get()).isEqualTo("done");
+    }
   }
 
   @Test

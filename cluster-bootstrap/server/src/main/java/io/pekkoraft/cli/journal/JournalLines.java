@@ -41,9 +41,8 @@ final class JournalLines {
                     size(it.bytes()),
                     size(it.freeBytes()),
                     it.roomBytes() == 0 ? "none: the disk is low" : size(it.roomBytes()))));
-    storage
-        .silentNodes()
-        .forEach(node -> lines.add(node + " does not answer, or runs a release before 0.4.0"));
+    storage.silentNodes().forEach(node -> lines.add(node + " has sent no report; see raft health"));
+    lines.addAll(storage.failures());
     lines.add("");
     lines.add(
         "last backup: " + storage.lastBackup().map(Instant::toString).orElse("none is known"));
@@ -145,6 +144,9 @@ final class JournalLines {
                       + " again:"));
     }
     erasure.unfinished().forEach(text -> lines.add("  " + text));
+    if (!erasure.stoppedEntities().isEmpty()) {
+      lines.add("stopped the running entities " + String.join(", ", erasure.stoppedEntities()));
+    }
     lines.add("what remains:");
     erasure.remains().forEach(text -> lines.add("  " + text));
     return lines;

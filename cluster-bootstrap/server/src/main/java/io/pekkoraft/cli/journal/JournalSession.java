@@ -44,6 +44,7 @@ final class JournalSession {
     print(storage.fields(), JournalLines.storage(storage));
     return exitCode(
         storage.silentNodes().isEmpty()
+            && storage.failures().isEmpty()
             && storage.partitions().stream().allMatch(partition -> partition.leader().isPresent())
             && storage.nodes().stream().allMatch(node -> node.roomBytes() > 0));
   }
