@@ -46,7 +46,7 @@
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
     </dependency>
-    <!-- The commands raft and MigrateJournal. It also brings Micrometer's registry for Prometheus. -->
+    <!-- The status page, and the commands raft and MigrateJournal. It also brings Micrometer's registry for Prometheus. -->
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-server-app</artifactId>

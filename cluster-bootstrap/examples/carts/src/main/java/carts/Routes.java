@@ -1,6 +1,8 @@
 package carts;
 
+import io.pekkoraft.bootstrap.page.StatusPage;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -15,15 +17,17 @@ import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.StringUnmarshallers;
 
-/** The HTTP API. Every node answers for every cart and product. */
+/** The HTTP API. Every node answers for every cart and product, and has a status page. */
 final class Routes extends AllDirectives {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,64}");
 
   private final ClusterSharding sharding;
+  private final StatusPage page;
 
   Routes(ActorSystem<?> system) {
     sharding = ClusterSharding.get(system);
+    page = StatusPage.of(system, List::of);
   }
 
   Route all() {
@@ -40,6 +44,7 @@ final class Routes extends AllDirectives {
         timeouts,
         () ->
             concat(
+                path("raft", () -> get(() -> handle(page::handle))),
                 pathPrefix("carts", () -> name(this::cart)),
                 pathPrefix("products", () -> name(this::product))));
   }

@@ -114,7 +114,7 @@ final class Quarantines {
     }
   }
 
-  /** A quarantine of the process with this UID is remembered like any other, but not logged. */
+  /** A quarantine of the process with this UID is remembered like any other, but not reported. */
   synchronized void expect(long uid) {
     expected.addLast(uid);
     if (expected.size() > MAX_REMEMBERED) {
@@ -130,7 +130,7 @@ final class Quarantines {
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
-    if (artery == null || replyTo == null || artery.isShutdown() || !describe(process).isEmpty()) {
+    if (artery == null || replyTo == null || artery.isShutdown() || lasting(process) != null) {
       return;
     }
     boolean hasEnded = AddressFromURIString.unapply(process).exists(this::isQuarantined);
@@ -156,10 +156,18 @@ final class Quarantines {
     byProcess.remove(process);
   }
 
-  /** Describes the quarantine involving a process and its remedy, or returns an empty string. */
+  /**
+   * Describes the quarantine involving a process and its remedy, or returns an empty string. An
+   * expected quarantine is left out, because it would make this healthy process look troubled.
+   */
   synchronized String describe(String process) {
+    Quarantine known = lasting(process);
+    return known == null || expected.contains(known.peer().uid()) ? "" : known.explanation();
+  }
+
+  private synchronized @Nullable Quarantine lasting(String process) {
     Quarantine known = byProcess.get(process);
-    return known != null && lasts(known.peer()) ? known.explanation() : "";
+    return known != null && lasts(known.peer()) ? known : null;
   }
 
   /**

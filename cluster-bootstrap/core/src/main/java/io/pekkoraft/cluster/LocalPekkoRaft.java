@@ -6,6 +6,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.Clients;
 import io.pekkoraft.cluster.address.AddressActor;
+import io.pekkoraft.cluster.address.ClusterAddresses;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.BackupSource;
@@ -186,6 +187,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     raft.groups.resumeDeletions();
     raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
     raft.services.forEach(SystemService::start);
+    if (!raft.services.isEmpty() || ClusterAddresses.hasCluster(system)) {
+      RemoteAdmin.of(system)
+          .answerCondition(
+              new LocalCondition(raft.here, raft, raft.services, raft.systemGroups)::check);
+    }
     RemoteAdmin.of(system).answerFor(raft.forming); // last, so that no system group is left out
     return raft;
   }

@@ -78,7 +78,7 @@ class QuarantineTest {
   }
 
   @Test
-  void the_quarantine_of_a_downed_cluster_node_is_not_logged() {
+  void the_quarantine_of_a_downed_cluster_node_is_reported_only_by_that_node() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a");
       RaftMember b = start(systems, "b");
@@ -89,7 +89,9 @@ class QuarantineTest {
 
       quarantine(systems.running("a"), downed);
 
-      Systems.await("a knows it", () -> why(a).contains("this process has quarantined"));
+      Systems.await("b knows it", () -> why(b).contains("has quarantined this process"));
+
+      assertThat(why(a)).doesNotContain("quarantined");
       assertThat(logged()).noneMatch(line -> line.contains("this process has quarantined"));
     }
   }

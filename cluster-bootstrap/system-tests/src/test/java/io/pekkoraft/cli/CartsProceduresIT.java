@@ -77,6 +77,10 @@ class CartsProceduresIT {
     replaceCWithD();
     type("a", commands("Choose who leads"));
     killAndShop("b");
+    Waiting.until(
+        "b is expelled",
+        () -> client.get(0, "/raft?nodes").contains("\"state\":\"down\""),
+        machines::logs);
     assertThat(type("a", commands("Ask an application")))
         .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3");
 
@@ -101,6 +105,21 @@ class CartsProceduresIT {
 
     rebuildFromA(Procedure.of(BACKUP, "Restore an application"));
     killAndShop("a");
+  }
+
+  @Test
+  void the_read_model_is_rebuilt_while_its_entities_run() throws IOException {
+    form();
+    assertThat(client.get(0, "/raft?nodes")).contains("\"name\":\"c\"");
+
+    String rebuild = Procedure.of("operations/journal.md", "Rebuild a read model").block("sh");
+    assertThat(type("a", rebuild.replace("|tea", "|product-1")))
+        .contains("stopped the running entities Product|product-1");
+
+    // A product that had kept its state would ignore the replay, and count only this cart.
+    client.putUntilConfirmed(0, "/carts/late/product-1", 100);
+    client.awaitAnswer(
+        0, "/products/product-1", "200 {\"inCarts\":" + (CartsShoppers.CARTS + 100) + "}");
   }
 
   private void form() throws IOException {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** Fills carts in all partitions, one product after another, and tracks their expected contents. */
 final class CartsShoppers {
-  private static final int CARTS = 16;
+  static final int CARTS = 16;
 
   private final Map<String, Integer> items = new TreeMap<>();
 

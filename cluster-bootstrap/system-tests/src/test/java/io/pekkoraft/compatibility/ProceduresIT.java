@@ -85,8 +85,12 @@ class ProceduresIT {
     follow("raft transfer b" + ASK);
     kill("b");
     add("2", "1+2");
-    assertThat(follow("raft health" + ASK))
-        .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3");
+    // The command fails until the Cluster has removed b.
+    Waiting.await("raft health succeeds")
+        .untilAsserted(
+            () ->
+                assertThat(follow("raft health" + ASK))
+                    .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3"));
   }
 
   private void start(String ids, String listed) throws IOException {

@@ -88,6 +88,9 @@ final class AdminCodec {
     } else if (question instanceof RemoteQuestion.Inventory) {
       output.writeByte(GROUPS);
       output.writeByte(BackupCodec.INVENTORY);
+    } else if (question instanceof RemoteQuestion.Condition) {
+      output.writeByte(GROUPS);
+      output.writeByte(ConditionCodec.CONDITION);
     } else {
       output.writeByte(GROUPS);
     }
@@ -104,9 +107,11 @@ final class AdminCodec {
           int kind = input.readByte();
           return switch (kind) {
             case GROUPS ->
-                Fields.remaining(input) > 0 && input.readByte() == BackupCodec.INVENTORY
-                    ? new RemoteQuestion.Inventory()
-                    : new RemoteQuestion.Groups();
+                switch (Fields.remaining(input) > 0 ? input.readByte() : GROUPS) {
+                  case BackupCodec.INVENTORY -> new RemoteQuestion.Inventory();
+                  case ConditionCodec.CONDITION -> new RemoteQuestion.Condition();
+                  default -> new RemoteQuestion.Groups();
+                };
             case BackupCodec.STEP -> BackupCodec.stepQuestion(input);
             case STATUS -> new RemoteQuestion.Status(Fields.readName(input));
             case WHY -> new RemoteQuestion.Why(Fields.readName(input));
@@ -170,6 +175,8 @@ final class AdminCodec {
       FormingCodec.write(output, init);
     } else if (answer instanceof RemoteAnswer.Inventory inventory) {
       BackupCodec.write(output, inventory);
+    } else if (answer instanceof RemoteAnswer.Condition condition) {
+      ConditionCodec.write(output, condition);
     } else if (answer instanceof RemoteAnswer.Backup step) {
       BackupCodec.write(output, step);
     } else if (answer instanceof RemoteAnswer.Changed changed) {
@@ -232,6 +239,7 @@ final class AdminCodec {
             case FormingCodec.INIT -> FormingCodec.initAnswer(input);
             case BackupCodec.INVENTORY -> BackupCodec.inventory(input);
             case BackupCodec.STEP -> BackupCodec.stepAnswer(input);
+            case ConditionCodec.CONDITION -> ConditionCodec.read(input);
             case CHANGED -> {
               long index = Fields.readCounter(input, "index");
               yield new RemoteAnswer.Changed(

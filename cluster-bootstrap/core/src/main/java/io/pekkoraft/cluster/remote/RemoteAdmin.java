@@ -80,6 +80,7 @@ public final class RemoteAdmin implements Extension {
   private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
   private volatile @Nullable Forming forming;
   private volatile @Nullable Source source;
+  private volatile @Nullable Supplier<CompletionStage<RemoteAnswer.Condition>> condition;
 
   private RemoteAdmin(ActorSystem<?> system) {
     this.system = system;
@@ -127,6 +128,11 @@ public final class RemoteAdmin implements Extension {
     source = backups;
   }
 
+  /** Starts answering requests for the condition of this node. */
+  public void answerCondition(Supplier<CompletionStage<RemoteAnswer.Condition>> check) {
+    condition = check;
+  }
+
   /**
    * Sends this process's full address to a {@link #SEEKER} that has tried to connect under another
    * system name.
@@ -165,6 +171,10 @@ public final class RemoteAdmin implements Extension {
     }
     if (answers != null && question instanceof RemoteQuestion.Init asked) {
       return answers.answer(asked);
+    }
+    Supplier<CompletionStage<RemoteAnswer.Condition>> check = condition;
+    if (check != null && question instanceof RemoteQuestion.Condition) {
+      return check.get();
     }
     Source backups = source;
     if (backups != null && question instanceof RemoteQuestion.Inventory) {

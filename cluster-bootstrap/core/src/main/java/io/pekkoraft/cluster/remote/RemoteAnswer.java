@@ -73,6 +73,27 @@ public sealed interface RemoteAnswer {
    */
   record Backup(long index, Bytes bytes, String failure) implements RemoteAnswer {}
 
+  /**
+   * The condition of a node of an application.
+   *
+   * @param cluster the value of {@code pekko-raft.node.cluster}
+   * @param id empty for a client
+   * @param unready why the node is not ready; empty if it is
+   * @param obstacle why some of its entities cannot work; empty if nothing shows that. Entities can
+   *     use other members, so a node that is not ready need not have an obstacle
+   */
+  record Condition(String cluster, String id, String unready, String obstacle, List<Peer> peers)
+      implements RemoteAnswer {}
+
+  /**
+   * A process that a node knows, which may be that node itself.
+   *
+   * @param id empty unless it is a member of one of the node's system groups
+   * @param inCluster whether it belongs to the node's Pekko Cluster
+   * @param unreachable whether that Cluster has marked it as unreachable
+   */
+  record Peer(String address, String id, boolean inCluster, boolean unreachable) {}
+
   /** The status of the member. */
   record Status(RaftStatus status) implements RemoteAnswer {}
 

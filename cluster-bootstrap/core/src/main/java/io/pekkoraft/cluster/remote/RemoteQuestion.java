@@ -19,6 +19,12 @@ public sealed interface RemoteQuestion {
   record Inventory() implements RemoteQuestion {}
 
   /**
+   * Asks whether the process can work. Releases up to 0.4.0 read this as {@link Groups}, and so
+   * does a process that has neither a Pekko Cluster nor the journal.
+   */
+  record Condition() implements RemoteQuestion {}
+
+  /**
    * One step of fetching a backup from the process.
    *
    * @param run a random number that all steps of one set have in common

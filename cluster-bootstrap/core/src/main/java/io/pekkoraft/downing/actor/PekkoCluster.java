@@ -126,6 +126,7 @@ final class PekkoCluster implements ClusterMembership {
       if (LEAVING.contains(removal.previousStatus())) {
         agent.onLeft(node, TimeAndChance.of(system).monotonicNanos());
       } else {
+        Transport.of(system).expectQuarantine(node.uid()); // Gossip can skip the status Down.
         agent.onRemoved(node);
       }
     } else if (member.status().equals(MemberStatus.down())) {

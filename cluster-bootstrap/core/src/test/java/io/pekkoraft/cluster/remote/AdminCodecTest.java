@@ -81,6 +81,14 @@ class AdminCodecTest {
               List.of("stock")),
           new RemoteAnswer.Backup(9, new Bytes(new byte[] {1, 2}), "a failure"));
 
+  static final RemoteAnswer CONDITION =
+      new RemoteAnswer.Condition(
+          "shop",
+          "a",
+          "it lags",
+          "it is paused",
+          List.of(new RemoteAnswer.Peer("pekko://shop@h:1", "b", true, false)));
+
   private static final RaftStatus STATUS =
       new RaftStatus(
           new GroupIdentity("shop", "stock", 5),
@@ -184,6 +192,15 @@ class AdminCodecTest {
   void an_older_release_reads_an_inventory_request_as_a_request_for_the_groups() {
     assertThat(AdminCodec.of(new RemoteQuestion.Inventory()).array())
         .startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
+  }
+
+  @Test
+  void a_condition_survives_a_round_trip_and_an_older_release_answers_its_request() {
+    Bytes request = AdminCodec.of(new RemoteQuestion.Condition());
+    assertThat(AdminCodec.question(request)).isEqualTo(new RemoteQuestion.Condition());
+    assertThat(request.array()).startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
+    assertThat(AdminCodec.answer(AdminCodec.of(CONDITION))).isEqualTo(CONDITION);
+    mutate(AdminCodec.of(CONDITION), AdminCodec::answer, new SplittableRandom(1));
   }
 
   @Test

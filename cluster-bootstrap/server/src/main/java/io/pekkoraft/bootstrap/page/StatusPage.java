@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.SystemServices;
+import io.pekkoraft.server.health.ConditionSurvey;
+import io.pekkoraft.server.health.NodesHealth;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.json.Json;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,11 +58,17 @@ public final class StatusPage {
   /** The query parameter that selects a view of the journal. */
   private static final String JOURNAL = "journal";
 
+  /** The query parameter that requests the state of the application's nodes. */
+  private static final String NODES = "nodes";
+
   private final GroupsView groups;
   private final boolean showsData;
   private final String html;
   private final String policy;
   private @Nullable JournalView journal;
+
+  /** The latest survey of the nodes, which concurrent viewers share. */
+  private @Nullable CompletableFuture<NodesHealth> survey;
 
   /**
    * Creates a page for the given groups. With more than ten, it shows a summary and the details of
@@ -165,6 +174,15 @@ public final class StatusPage {
                 return json(page);
               });
     }
+    if (query[0].equals(NODES)) {
+      return surveyNodes()
+          .thenApply(
+              nodes -> {
+                Map<String, Object> page = new HashMap<>(Map.of(NODES, nodes.fields()));
+                nodes.verdict().ifPresent(verdict -> page.put("verdict", verdict.fields()));
+                return json(page);
+              });
+    }
     if (query[0].equals(JOURNAL) && !groups.partitions().isEmpty()) {
       Query parameters = request.getUri().query();
       return journal()
@@ -175,6 +193,16 @@ public final class StatusPage {
         HttpResponse.create()
             .withEntity(ContentTypes.TEXT_HTML_UTF8, html)
             .addHeader(RawHeader.create("Content-Security-Policy", policy)));
+  }
+
+  private synchronized CompletionStage<NodesHealth> surveyNodes() {
+    if (survey == null || survey.isDone()) {
+      ActorSystem<?> system = groups.system();
+      survey =
+          ConditionSurvey.from(system, system.address().toString(), ConditionSurvey.TIMEOUT)
+              .toCompletableFuture();
+    }
+    return survey;
   }
 
   private synchronized JournalView journal() {

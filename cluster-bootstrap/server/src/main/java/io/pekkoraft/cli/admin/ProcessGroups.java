@@ -6,6 +6,8 @@ import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.server.health.ConditionSurvey;
+import io.pekkoraft.server.health.NodesHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,6 +124,12 @@ public final class ProcessGroups {
         .filter(name -> !placementGroupOf(name).equals(placement))
         .forEach(name -> groups.put(name, group(process, name)));
     return groups;
+  }
+
+  /** Asks all nodes of the application whether they can work. */
+  public NodesHealth nodes() {
+    Duration timeout = Collections.max(List.of(grace, ConditionSurvey.TIMEOUT));
+    return await(ConditionSurvey.from(system, process, timeout));
   }
 
   /** Collects the groups of all processes that can be discovered from this process. */

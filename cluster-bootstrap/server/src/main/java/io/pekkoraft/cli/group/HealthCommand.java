@@ -6,12 +6,15 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.HealthVerdict;
+import io.pekkoraft.server.health.NodesHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 /** {@code raft health}. */
@@ -22,7 +25,7 @@ import picocli.CommandLine.Command;
       "The exit code is 0 if a write can succeed, even while a member is missing, and 1"
           + " otherwise.",
       "With --member, it checks all groups of that process, and the least healthy group"
-          + " determines the exit code."
+          + " determines the exit code. It is also 1 if entities cannot work on some node."
     },
     footer = {
       "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",
@@ -32,23 +35,28 @@ public final class HealthCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
-    Health health = group.survey().health();
-    console.result(health.fields(), lines("", health));
-    return health.verdict().writable() ? DONE : NOT_DONE;
+    return report(console, group.survey().health(), new NodesHealth(List.of()));
   }
 
   @Override
-  int runWithSeveral(Console console, ProcessGroups process) {
+  int runWithAll(Console console, ProcessGroups process) {
+    return process.areSeveral()
+        ? report(
+            console,
+            ProcessGroups.inEach(process.all(), (name, group) -> group.survey().health()),
+            process.nodes())
+        : report(console, process.one("").survey().health(), process.nodes());
+  }
 
-    return report(
-        console, ProcessGroups.inEach(process.all(), (name, group) -> group.survey().health()));
+  private static int report(Console console, Health group, NodesHealth nodes) {
+    return print(console, group, lines("", group), Map.of(), nodes);
   }
 
   /**
    * Prints the health of several groups. The first line and the JSON have the same format as for a
    * single group, and use the worst group's headline.
    */
-  static int report(Console console, Map<String, Health> groups) {
+  static int report(Console console, Map<String, Health> groups, NodesHealth nodes) {
     List<Map.Entry<String, Health>> worstFirst = new ArrayList<>(groups.entrySet());
     worstFirst.sort(
         Comparator.comparing(
@@ -72,9 +80,35 @@ public final class HealthCommand extends GroupCommand {
             problems.add(new Health.Problem(problem.members(), name + ": " + problem.text()));
           }
         });
+    return print(console, new Health(verdict, problems), lines, Map.of("groups", byName), nodes);
+  }
+
+  /**
+   * Prints the worse of the two verdicts, the problems of the nodes, and then the groups' lines.
+   */
+  private static int print(
+      Console console,
+      Health groups,
+      List<String> linesOfGroups,
+      Map<String, Object> moreFields,
+      NodesHealth nodes) {
+    HealthVerdict verdict =
+        nodes
+            .verdict()
+            .filter(ofNodes -> ofNodes.level().compareTo(groups.verdict().level()) > 0)
+            .orElse(groups.verdict());
+    List<Health.Problem> problems = new ArrayList<>(nodes.problems());
+    // A set, because a member often has the same problem in each of its groups.
+    Set<String> lines = new LinkedHashSet<>(lines("", new Health(verdict, problems)));
+    lines.addAll(linesOfGroups);
+
+    problems.addAll(groups.problems());
     Map<String, Object> json = new Health(verdict, problems).fields();
-    json.put("groups", byName);
-    console.result(json, lines);
+    json.putAll(moreFields);
+    if (!nodes.rows().isEmpty()) {
+      json.put("nodes", nodes.fields());
+    }
+    console.result(json, List.copyOf(lines));
     return verdict.writable() ? DONE : NOT_DONE;
   }
 

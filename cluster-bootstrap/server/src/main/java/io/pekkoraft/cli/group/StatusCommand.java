@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 public final class StatusCommand extends GroupCommand {
   @Option(
       names = "--check",
-      description = "Add the verdict of raft health, and exit with 1 if no write can succeed.")
+      description = "Add the verdict on each group, and exit with 1 if no write can succeed.")
   boolean check;
 
   @Option(

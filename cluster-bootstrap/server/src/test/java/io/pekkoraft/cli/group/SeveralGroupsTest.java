@@ -15,6 +15,7 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.HealthVerdict;
+import io.pekkoraft.server.health.NodesHealth;
 import io.pekkoraft.server.members.Why;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -107,13 +108,32 @@ class SeveralGroupsTest {
         new Health(
             new HealthVerdict(HealthVerdict.Level.FAILING, "No leader: writes fail", "3 are down."),
             List.of(new Health.Problem(List.of("a"), "an election needs a majority"))));
-    assertThat(HealthCommand.report(console, health)).isEqualTo(1);
+    assertThat(HealthCommand.report(console, health, new NodesHealth(List.of()))).isEqualTo(1);
     assertThat(lines())
         .containsExactly(
             "No leader: writes fail. 1 of 2 groups is failing: coordination.",
             "coordination: No leader: writes fail. 3 are down.",
             "  a: an election needs a majority",
             "journal: Healthy. a leads.");
+  }
+
+  @Test
+  void health_fails_for_a_node_that_cannot_work_and_prints_each_problem_once() {
+    Health group =
+        new Health(
+            new HealthVerdict(HealthVerdict.Level.DEGRADED, "Slow", "a leads."),
+            List.of(new Health.Problem(List.of("b"), "its disk is low")));
+    var node =
+        new NodesHealth.Row(
+            "d", "pekko://shop@d:1", NodesHealth.State.CANNOT_WORK, "it has no lease");
+
+    assertThat(
+            HealthCommand.report(
+                console, Map.of("one", group, "two", group), new NodesHealth(List.of(node))))
+        .isEqualTo(1);
+    assertThat(lines())
+        .startsWith("Entities cannot work on d. This affects 1 of 1 nodes.", "  d: it has no lease")
+        .containsOnlyOnce("  b: its disk is low");
   }
 
   private void group(String name, RequestFailedException... firstAnswers) {

@@ -34,6 +34,9 @@ public final class QuestionExamples {
     for (RemoteAnswer answer : AdminCodecTest.BACKUP_ANSWERS) {
       examples.put("answer " + examples.size(), AdminCodec.of(answer).array());
     }
+    examples.put(
+        "question for the condition", AdminCodec.of(new RemoteQuestion.Condition()).array());
+    examples.put("answer with the condition", AdminCodec.of(AdminCodecTest.CONDITION).array());
     return examples;
   }
 
