@@ -71,10 +71,11 @@ public final class Arbiter {
   private final ReportTracker tracker;
   private final BrokenLinks cuts;
   private final StoppedNodes stopped;
+  private final Strangers strangers;
+  private final SecondClusters secondClusters;
   private final Evidence evidence;
   private final BarredNodes barred;
   private final Map<String, Proposed> pending = new LinkedHashMap<>();
-  private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> otherEpochSinceNanos = new HashMap<>();
   private final List<Expulsion> unannounced = new ArrayList<>();
   private Roster roster;
@@ -90,6 +91,8 @@ public final class Arbiter {
     stopped =
         new StoppedNodes(
             Math.max(times.healWithinNanos(), times.electionNanos() + times.longWaitNanos()));
+    strangers = new Strangers(times.healWithinNanos());
+    secondClusters = new SecondClusters(times.healWithinNanos());
     evidence = new Evidence(times, port, tracker);
     barred = new BarredNodes(times);
     roster = new Roster(port.table());
@@ -145,7 +148,8 @@ public final class Arbiter {
         report.departed().stream()
             .filter(node -> tracker.withHandOff(HandOff.COMPLETE).contains(node))
             .map(ClusterNode::uid)
-            .toList());
+            .toList(),
+        roster.unknownAmong(report.members()));
   }
 
   /**
@@ -257,7 +261,8 @@ public final class Arbiter {
       tracker.restart(nowNanos);
       stopped.clear();
       evidence.clear();
-      foreignSinceNanos.clear();
+      strangers.clear();
+      secondClusters.clear();
     }
     if (nowNanos - provenNanos > times.gapNanos()) {
       cuts.clear();
@@ -367,40 +372,32 @@ public final class Arbiter {
       cuts.decide(holders, isAbsent, isStranger, () -> remaining(recent), nowNanos)
           .forEach(node -> bar(node, Cause.CUT, nowNanos));
       barForeign(holders, recent, nowNanos);
+      barStrangers(holders, nowNanos);
       stopped.overdue(holders, roster, nowNanos).forEach(node -> bar(node, Cause.SILENT, nowNanos));
     } else {
       stopped.clear();
-      foreignSinceNanos.clear();
+      strangers.clear();
+      secondClusters.clear();
     }
   }
 
-  /**
-   * Bars nodes that are not in the Cluster of the admitted nodes. Such a node is in a second
-   * Cluster, or its seed node failed before gossiping the join. It must restart, because a node can
-   * join only once.
-   */
   private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
-    Set<ClusterNode> foreign =
+    Set<ClusterNode> nodes =
         unknownTo(holders, recent.keySet().stream().filter(this::isNew).toList());
-    foreignSinceNanos.keySet().retainAll(foreign);
-    for (ClusterNode node : foreign) {
-      long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);
-      if (nowNanos - sinceNanos >= times.healWithinNanos()
-          && isWorthRestarting(node, holders, remaining(recent))) {
-        bar(node, Cause.FOREIGN, nowNanos);
-      }
-    }
+    List<Report> foreign =
+        recent.values().stream().filter(one -> nodes.contains(one.node())).toList();
+    secondClusters
+        .decide(roster.admitted(), holders, foreign, () -> remaining(recent), nowNanos)
+        .forEach(node -> bar(node, Cause.FOREIGN, nowNanos));
   }
 
-  /**
-   * Returns false for a voter if the served Cluster has no voters. Voters are usually the seed
-   * nodes, so a restarted voter would rejoin the other voters' Cluster, and be expelled again and
-   * again.
-   */
-  private static boolean isWorthRestarting(
-      ClusterNode node, List<Report> holders, @Nullable Majorities left) {
-    return left != null
-        && (!left.isVoter(node) || holders.stream().map(Report::node).anyMatch(left::isVoter));
+  /** A process with a member is spared, because it may still be opening a large data directory. */
+  private void barStrangers(List<Report> holders, long nowNanos) {
+    Predicate<ClusterNode> isMissing =
+        node -> isNew(node) && tracker.isUnheard(node, nowNanos) && !port.hasMember(node.address());
+    strangers
+        .overdue(holders, isMissing, nowNanos)
+        .forEach(node -> bar(node, Cause.UNHEARD, nowNanos));
   }
 
   /**

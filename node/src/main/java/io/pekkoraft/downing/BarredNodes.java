@@ -65,7 +65,7 @@ final class BarredNodes {
 
   void add(ClusterNode node, Cause cause) {
     causes.putIfAbsent(node, cause);
-    if (cause != Cause.SILENT && cause != Cause.CUT) {
+    if (cause != Cause.SILENT && cause != Cause.CUT && cause != Cause.FOREIGN) {
       shortenWait(node);
     }
   }

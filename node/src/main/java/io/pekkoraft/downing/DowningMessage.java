@@ -56,6 +56,9 @@ public sealed interface DowningMessage {
    *     fault
    * @param margins the removal margins of the departed nodes that Pekko removed without downing
    *     them
+   * @param strangers the Cluster members whose addresses the latest verdict has asked for
+   * @param isMostlyPaused true if the node has lately been without a lease for most of the time,
+   *     even if it has one now
    */
   record Report(
       ClusterNode node,
@@ -74,7 +77,9 @@ public sealed interface DowningMessage {
       List<ClusterNode> lost,
       List<Majorities.Group> groups,
       HandOff handOff,
-      List<Margin> margins)
+      List<Margin> margins,
+      List<ClusterNode> strangers,
+      boolean isMostlyPaused)
       implements DowningMessage {
 
     /** The UIDs of all nodes whose expulsion the sender has to learn; some may repeat. */
@@ -97,6 +102,8 @@ public sealed interface DowningMessage {
    * @param isBarred true if the node is about to be expelled
    * @param holdsShards true while the handoff of some node is overdue
    * @param handedOff the UIDs of those departed nodes whose handoff is complete
+   * @param strangers the UIDs of those Cluster members that are neither admitted nor expelled. The
+   *     arbiter needs their addresses to expel them
    */
   record Verdict(
       ClusterNode node,
@@ -108,6 +115,7 @@ public sealed interface DowningMessage {
       boolean isPatient,
       boolean isBarred,
       boolean holdsShards,
-      List<Long> handedOff)
+      List<Long> handedOff,
+      List<Long> strangers)
       implements DowningMessage {}
 }

@@ -94,6 +94,15 @@ public record Majorities(List<Group> groups, Set<String> running) {
     return groups.stream().anyMatch(group -> !group.votersAt(node.address()::equals).isEmpty());
   }
 
+  /** Returns true if the nodes include a majority of the voters of some group. */
+  boolean areMostVoters(Collection<ClusterNode> nodes) {
+    Set<String> addresses = nodes.stream().map(ClusterNode::address).collect(Collectors.toSet());
+    return groups.stream()
+        .anyMatch(
+            group ->
+                group.configuration().isMajority(group.votersAt(addresses::contains)::contains));
+  }
+
   /**
    * Returns true if every group with a voter on the given nodes can still elect a leader without
    * those nodes.

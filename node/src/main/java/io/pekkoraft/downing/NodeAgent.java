@@ -57,6 +57,9 @@ public final class NodeAgent {
     ENDED
   }
 
+  /** The time without a lease that one unit of running time makes up for. */
+  private static final int RECOVERY_RATE = 3;
+
   private final ClusterNode self;
   private final DowningTimes configured;
   private final boolean logDecides;
@@ -102,10 +105,17 @@ public final class NodeAgent {
   private boolean isPatient;
 
   private boolean holdsShards;
+  private List<Long> strangers = List.of();
   private long latestEchoNanos;
 
   /** The time since the end of the lease, excluding time in which the process was frozen. */
   private long lackedNanos;
+
+  /**
+   * The time without a lease that the node has not made up for. Unlike {@link #lackedNanos}, it
+   * outlasts an occasional lease.
+   */
+  private long arrearsNanos;
 
   /** The time without a lease on the losing side of a partition. */
   private long losingNanos;
@@ -338,7 +348,9 @@ public final class NodeAgent {
         unreachable.stream().filter(this::isLost).toList(),
         lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of(),
         handOff(),
-        resigned == null ? margins(nowNanos) : List.of());
+        resigned == null ? margins(nowNanos) : List.of(),
+        members.stream().filter(one -> strangers.contains(one.uid())).toList(),
+        isMostlyPaused());
   }
 
   private boolean isLost(ClusterNode member) {
@@ -347,12 +359,17 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if the node has been paused for half of {@code heal-within}. The node then reports
-   * that it lacks a lease, so that the arbiter prefers it when choosing nodes to expel for broken
-   * links.
+   * Returns true if the node has been paused for half of {@code heal-within}, at once or with short
+   * interruptions. The node then reports that it lacks a lease, so that the arbiter prefers it when
+   * choosing nodes to expel for broken links.
    */
   private boolean isInLongPause(long nowNanos) {
-    return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
+    return state == State.PAUSED
+        && (nowNanos - untilNanos > times().healWithinNanos() / 2 || isMostlyPaused());
+  }
+
+  private boolean isMostlyPaused() {
+    return arrearsNanos > times().healWithinNanos() / 2;
   }
 
   private boolean isInOutage(long nowNanos) {
@@ -382,6 +399,7 @@ public final class NodeAgent {
     latestEchoNanos = verdict.echoNanos();
     isPatient = verdict.isPatient();
     holdsShards = verdict.holdsShards();
+    strangers = verdict.strangers();
     departed.stream()
         .filter(one -> verdict.handedOff().contains(one.uid()))
         .forEach(handedOff::add);
@@ -463,6 +481,10 @@ public final class NodeAgent {
     long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
     runningNanos += mayRun(nowNanos) ? ranNanos : 0;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
+    arrearsNanos =
+        state == State.PAUSED || state == State.STOPPED
+            ? Math.min(arrearsNanos + ranNanos, 2 * times().healWithinNanos())
+            : Math.max(arrearsNanos - RECOVERY_RATE * ranNanos, 0);
     tickedNanos = nowNanos;
     if (state == State.RUNNING && !mayRun(nowNanos)) {
       state = State.PAUSED;

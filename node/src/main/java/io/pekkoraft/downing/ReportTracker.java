@@ -15,8 +15,7 @@ import java.util.function.Predicate;
  *
  * <p>The timeouts here restart at each election. The reports therefore also list the nodes that
  * have long been unreachable, so that frequent elections cannot keep a dead node from being
- * expelled. A node that has never reported is not expelled while Pekko can reach it, because it may
- * still be opening a large data directory.
+ * expelled. {@link Strangers} deals with nodes that have never reported.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}

@@ -87,6 +87,13 @@ public final class Roster {
     return uids.map(expelled::get).filter(Objects::nonNull).distinct().toList();
   }
 
+  /** Returns the UIDs of the nodes that are neither admitted nor expelled. */
+  List<Long> unknownAmong(List<Long> uids) {
+    return uids.stream()
+        .filter(uid -> !admitted.containsKey(uid) && !expelled.containsKey(uid))
+        .toList();
+  }
+
   TableCommand takeOver(long epoch) {
     return new TableCommand.Assign(EPOCH, token(EPOCH), new SessionId("epoch", epoch), "", 0);
   }

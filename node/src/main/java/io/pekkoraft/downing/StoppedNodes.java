@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Finds the nodes whose work stays stopped although the arbiter grants them leases. This happens
  * when the arbiter's replies are lost or arrive too late. Pekko may consider such a node healthy,
- * and would not move its shards.
+ * and would not move its shards. An occasional lease does not count as a recovery.
  */
 final class StoppedNodes {
   private final long patienceNanos;
@@ -30,16 +30,20 @@ final class StoppedNodes {
   List<ClusterNode> overdue(List<Report> holders, Roster roster, long nowNanos) {
     List<ClusterNode> stopped =
         holders.stream().filter(Report::lacksLease).map(Report::node).toList();
-    if (2 * stopped.size() >= holders.size()) {
+    if (2 * holders.stream().filter(StoppedNodes::works).count() <= holders.size()) {
       clear(); // With so many nodes affected, the fault may be the leader's.
       return List.of();
     }
     // Missing reports do not reset a node's timer, because a bad link loses reports too.
     sinceNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
-    holders.stream().filter(one -> !one.lacksLease()).map(Report::node).forEach(sinceNanos::remove);
+    holders.stream().filter(StoppedNodes::works).map(Report::node).forEach(sinceNanos::remove);
     stopped.forEach(node -> sinceNanos.putIfAbsent(node, nowNanos));
     return stopped.stream()
         .filter(node -> nowNanos - sinceNanos.getOrDefault(node, nowNanos) >= patienceNanos)
         .toList();
+  }
+
+  private static boolean works(Report report) {
+    return !report.lacksLease() && !report.isMostlyPaused();
   }
 }

@@ -128,19 +128,6 @@ class DowningRulesTest {
   }
 
   @Test
-  void voters_are_not_expelled_when_all_of_them_have_restarted_into_a_second_cluster() {
-    DowningWorld split = new DowningWorld();
-    Node survivor = split.cluster("s").get(0);
-    List<Node> second = split.cluster("a", "b", "c", "x");
-    split.elapse(30_000);
-    assertThat(split.expulsions()).containsExactly("x FOREIGN");
-
-    survivor.agent.resign(Expulsion.Cause.LEFT);
-    split.elapse(1000);
-    assertThat(second.subList(0, 3)).allMatch(Node::runs);
-  }
-
-  @Test
   void a_cut_that_heals_in_time_expels_no_node() {
     for (int i = 0; i < 2; i++) {
       d.cutFrom.add(e.id);

@@ -430,6 +430,7 @@ final class DowningRun {
         false,
         false,
         false,
+        List.of(),
         List.of());
   }
 }

@@ -287,7 +287,9 @@ final class DowningWorld implements ArbiterPort {
         List.of(),
         List.of(),
         HandOff.UNKNOWN,
-        List.of());
+        List.of(),
+        List.of(),
+        false);
   }
 
   /** Returns the expulsions as address and cause, such as "a SILENT". */

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes whose renewals come late or never, while Pekko's failure detector notices nothing. */
 @Tag("slow")
@@ -98,9 +100,41 @@ class LateRenewalsTest {
       d.losesVerdicts = true;
       world.elapse(10_500);
       d.losesVerdicts = false;
-      world.elapse(500);
+      world.elapse(3000);
     }
     assertThat(all).allMatch(Node::runs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8000, false", "8000, true", "40000, false", "40000, true"})
+  void a_node_that_gets_a_lease_only_now_and_then_is_expelled(int gapMillis, boolean losesReports) {
+    assertThat(expulsionsWithRareLeases(1, gapMillis, losesReports)).containsExactly("d SILENT");
+  }
+
+  @Test
+  void a_node_with_frequent_short_pauses_is_not_expelled() {
+    assertThat(expulsionsWithRareLeases(1, 3000, true)).isEmpty();
+  }
+
+  @Test
+  void no_node_is_expelled_if_half_of_them_get_a_lease_only_now_and_then() {
+    assertThat(expulsionsWithRareLeases(2, 8000, false)).isEmpty();
+  }
+
+  /** The last of four nodes take turns to get one lease per gap, for three minutes. */
+  private static List<String> expulsionsWithRareLeases(
+      int victims, int gapMillis, boolean losesReports) {
+    DowningWorld lossy = DowningWorld.withDefaults();
+    List<Node> nodes = lossy.cluster("a", "b", "c", "d");
+    for (int passed = 0; passed < 180_000; passed += 50) {
+      for (int i = 0; i < victims; i++) {
+        Node victim = nodes.get(3 - i);
+        victim.losesVerdicts = passed % gapMillis != i * gapMillis / victims;
+        victim.silent = victim.losesVerdicts && losesReports;
+      }
+      lossy.elapse(50);
+    }
+    return lossy.expulsions();
   }
 
   @Test

@@ -48,6 +48,7 @@ class NewEpochTest {
             true,
             false,
             false,
+            List.of(),
             List.of()),
         world.now);
   }
@@ -110,7 +111,9 @@ class NewEpochTest {
             List.of(),
             List.of(),
             DowningMessage.HandOff.OPEN,
-            List.of());
+            List.of(),
+            List.of(),
+            false);
     assertThat(world.arbiter.onReport(first, world.leadership, world.now))
         .extracting(Verdict::leaseNanos)
         .isEqualTo(0L);

@@ -191,7 +191,8 @@ class PatienceTest {
     long before = world.now;
     world.elapse(100);
     d.agent.onVerdict(
-        new Verdict(d.id, 1, before, 0, "barred", List.of(), true, true, false, List.of()),
+        new Verdict(
+            d.id, 1, before, 0, "barred", List.of(), true, true, false, List.of(), List.of()),
         world.now);
     assertThat(d.stops).isZero();
   }

@@ -31,13 +31,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One random run of the production downing logic, {@link Arbiter} and {@link NodeAgent}, on a
  * simulated coordination group. In addition to the group's usual faults, nodes are frozen, cut off,
- * restarted or manually downed, and some form a second Cluster. The run also imitates restores of
- * the group while nodes keep running. Each restore begins a new epoch.
+ * restarted, misconfigured or manually downed, and some form a second Cluster. The run also
+ * imitates restores of the group while nodes keep running. Each restore begins a new epoch.
  */
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
@@ -75,6 +76,9 @@ final class DowningSwarm {
   private @Nullable SimulatedClusterNode freezing;
 
   private boolean calm;
+
+  /** True while starting nodes have only the voters as their seed nodes. */
+  private boolean joinsOnlyVoters;
 
   private DowningSwarm(long seed, boolean isLarge) {
     hasOutsideVoters = seed >= FIRST_SEED_WITH_OUTSIDE_VOTERS;
@@ -137,6 +141,8 @@ final class DowningSwarm {
     }
     if (hasOutsideVoters) {
       isolateVoters();
+    } else {
+      checkThatSlipsHeal();
     }
     return List.copyOf(expelled.values());
   }
@@ -153,13 +159,15 @@ final class DowningSwarm {
       restart(node);
       return;
     }
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(11)) {
       case 0 -> restart(node);
       case 1, 2 -> node.down(anyNode().id);
       case 3 -> node.machine.later(0, () -> node.agent.resign(Expulsion.Cause.LEFT));
       case 4 -> cut(node, List.of(anyNode(), anyNode()));
       case 5 -> cut(node, List.copyOf(nodes.values()));
       case 6 -> freezing = node;
+      case 7 -> misconfigureLastClient();
+      case 8 -> restartVotersIntoSecondCluster();
       default ->
           simulation.nodes().stream()
               .filter(SimulatedMember::isLeader)
@@ -196,6 +204,43 @@ final class DowningSwarm {
     }
     simulation.elapse(Duration.ofSeconds(12));
     running.forEach(node -> require(node.mayRun(), "an outage ends no node", node.id));
+  }
+
+  private SimulatedClusterNode lastClient() {
+    return List.copyOf(nodes.values()).get(nodes.size() - 1);
+  }
+
+  private void misconfigureLastClient() {
+    restart(lastClient());
+    lastClient().isMisconfigured = true;
+  }
+
+  private void restartVotersIntoSecondCluster() {
+    simulation.nodes().forEach(SimulatedMember::crash);
+    joinsOnlyVoters = true;
+    simulation.nodes().forEach(SimulatedMember::start);
+    joinsOnlyVoters = false;
+  }
+
+  /** Makes one more slip, which must not need an operator or a supervisor. */
+  private void checkThatSlipsHeal() {
+    int voters = simulation.nodes().size();
+    if (nodes.size() < 2 * voters && random.nextBoolean()) {
+      restartVotersIntoSecondCluster();
+      await(
+          "a smaller Cluster without voters yields",
+          () -> nodes.values().stream().limit(voters).allMatch(this::mayStart));
+    } else {
+      misconfigureLastClient();
+      await("a node that never reports is expelled", () -> expelled.containsKey(lastClient().id));
+    }
+  }
+
+  private void await(String invariant, BooleanSupplier holds) {
+    for (int seconds = 0; !holds.getAsBoolean(); seconds++) {
+      require(seconds < 30, invariant, nodes.keySet());
+      simulation.elapse(Duration.ofSeconds(1));
+    }
   }
 
   private void freeze(SimulatedClusterNode node) {
@@ -255,9 +300,10 @@ final class DowningSwarm {
   private void startNode(SessionMachine machine) {
     List<SimulatedClusterNode> seeds =
         nodes.values().stream()
+            .filter(one -> !joinsOnlyVoters || one.machine instanceof MemberMachine)
             .filter(
                 one ->
-                    calm
+                    calm && !joinsOnlyVoters
                         ? one.mayRun()
                         : one.isAlive() && one.agent.state() != NodeAgent.State.ENDED)
             .toList();

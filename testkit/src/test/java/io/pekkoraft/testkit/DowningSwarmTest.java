@@ -30,7 +30,13 @@ class DowningSwarmTest {
 
     assertThat(causes)
         .containsOnlyKeys(
-            Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN, Cause.EPOCH);
+            Cause.SILENT,
+            Cause.CUT,
+            Cause.DOWNED,
+            Cause.LEFT,
+            Cause.FOREIGN,
+            Cause.EPOCH,
+            Cause.UNHEARD);
   }
 
   @Test

@@ -28,6 +28,9 @@ final class SimulatedClusterNode implements ClusterPort {
   /** The UID of the node that formed this node's Cluster. */
   final long cluster;
 
+  /** True if the node's list of members is wrong, so that its reports reach nobody. */
+  boolean isMisconfigured;
+
   private final DowningSwarm world;
   private final Map<ClusterNode, Status> view = new LinkedHashMap<>();
   private long handledNanos = Long.MIN_VALUE / 2;
@@ -112,7 +115,7 @@ final class SimulatedClusterNode implements ClusterPort {
       world.checkRunning(this);
     }
     Report report = agent.report(machine.localNanos());
-    if (report != null) {
+    if (report != null && !isMisconfigured) {
       world.report(this, report);
     }
     gossip();

@@ -63,6 +63,8 @@ public final class DowningSerializer extends FrameSerializer {
       writeAll(output, report.groups(), DowningSerializer::writeGroup);
       output.writeByte(HAND_OFFS.indexOf(report.handOff()));
       writeAll(output, report.margins(), DowningSerializer::writeMargin);
+      writeAll(output, report.strangers(), DowningSerializer::writeNode);
+      Fields.writeBoolean(output, report.isMostlyPaused());
     } else if (envelope.message() instanceof Verdict verdict) {
       output.writeByte(VERDICT);
       output.writeLong(verdict.echoNanos());
@@ -73,6 +75,7 @@ public final class DowningSerializer extends FrameSerializer {
       Fields.writeBoolean(output, verdict.isBarred());
       Fields.writeBoolean(output, verdict.holdsShards());
       writeAll(output, verdict.handedOff(), Output::writeLong);
+      writeAll(output, verdict.strangers(), Output::writeLong);
     }
   }
 
@@ -105,7 +108,9 @@ public final class DowningSerializer extends FrameSerializer {
               input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
               input.end() ? List.of() : readAll(input, DowningSerializer::readGroup),
               readHandOff(input),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readMargin));
+              input.end() ? List.of() : readAll(input, DowningSerializer::readMargin),
+              input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
+              readAppended(input, "mostly paused"));
       case VERDICT ->
           new Verdict(
               node,
@@ -117,6 +122,7 @@ public final class DowningSerializer extends FrameSerializer {
               readAppended(input, "patient"),
               readAppended(input, "barred"),
               readAppended(input, "holds shards"),
+              input.end() ? List.of() : readAll(input, Input::readLong),
               input.end() ? List.of() : readAll(input, Input::readLong));
       default -> throw new MalformedBytesException("no downing message has the type " + type);
     };

@@ -41,11 +41,24 @@ class DowningSerializerTest {
                     List.of(),
                     List.of(),
                     HandOff.OPEN,
-                    List.of())))
+                    List.of(),
+                    List.of(),
+                    false)))
         .hasSizeBetween(480, 520);
     assertThat(
             bytes(
-                new Verdict(NODE, 1, 1, 400_000_000, "", List.of(), true, false, false, List.of())))
+                new Verdict(
+                    NODE,
+                    1,
+                    1,
+                    400_000_000,
+                    "",
+                    List.of(),
+                    true,
+                    false,
+                    false,
+                    List.of(),
+                    List.of())))
         .hasSizeLessThan(120);
   }
 }

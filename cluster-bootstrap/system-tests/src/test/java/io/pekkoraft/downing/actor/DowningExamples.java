@@ -48,7 +48,9 @@ public final class DowningExamples {
                     List.of(B),
                     List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))),
                     HandOff.OVERDUE,
-                    List.of())),
+                    List.of(),
+                    List.of(B),
+                    true)),
         "downing resignation",
             bytes(
                 new Report(
@@ -68,11 +70,17 @@ public final class DowningExamples {
                     List.of(),
                     List.of(),
                     HandOff.COMPLETE,
-                    List.of(new Margin(B, 300)))),
+                    List.of(new Margin(B, 300)),
+                    List.of(),
+                    false)),
         "downing lease",
-            bytes(new Verdict(A, -9, -1, 400, "", expelled, true, false, true, List.of(8L))),
+            bytes(
+                new Verdict(
+                    A, -9, -1, 400, "", expelled, true, false, true, List.of(8L), List.of())),
         "downing refusal",
-            bytes(new Verdict(A, -9, 1, 0, "no", List.of(), false, true, false, List.of())));
+            bytes(
+                new Verdict(
+                    A, -9, 1, 0, "no", List.of(), false, true, false, List.of(), List.of(-7L))));
   }
 
   private static byte[] bytes(DowningMessage message) {

@@ -1,0 +1,81 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which side restarts if some reporting nodes are not in the served Cluster. Such a
+ * <em>foreign</em> node is in a second Cluster, or its seed node failed before gossiping the join.
+ * A restart is needed, because a node can join only once.
+ *
+ * <p>Usually the foreign nodes restart. But voters are usually the seed nodes, so if the served
+ * Cluster has none, a restarted voter would rejoin the other voters and be expelled again. In that
+ * case the served Cluster yields to a larger one with most voters. The winner has voters, so it
+ * does not yield in turn.
+ */
+final class SecondClusters {
+  private final long patienceNanos;
+  private final Map<ClusterNode, Long> sinceNanos = new HashMap<>();
+
+  SecondClusters(long patienceNanos) {
+    this.patienceNanos = patienceNanos;
+  }
+
+  void clear() {
+    sinceNanos.clear();
+  }
+
+  /**
+   * Returns the nodes to expel now, which are either some foreign nodes or all served nodes.
+   *
+   * @param served the admitted nodes, including those that are silent
+   * @param holders the recent reports of the nodes that are granted leases
+   * @param foreign the recent reports of the foreign nodes of this epoch
+   */
+  List<ClusterNode> decide(
+      List<ClusterNode> served,
+      List<Report> holders,
+      List<Report> foreign,
+      Supplier<@Nullable Majorities> majorities,
+      long nowNanos) {
+    sinceNanos.keySet().retainAll(foreign.stream().map(Report::node).toList());
+    foreign.forEach(one -> sinceNanos.putIfAbsent(one.node(), nowNanos));
+    List<Report> overdue =
+        foreign.stream()
+            .filter(
+                one -> nowNanos - sinceNanos.getOrDefault(one.node(), nowNanos) >= patienceNanos)
+            .toList();
+    Majorities groups = overdue.isEmpty() ? null : majorities.get();
+    if (groups == null) {
+      return List.of();
+    }
+    if (served.stream().noneMatch(groups::isVoter) && hasWinner(foreign, served, groups)) {
+      return hasWinner(overdue, served, groups) ? served : List.of();
+    }
+    boolean servesVoter = holders.stream().map(Report::node).anyMatch(groups::isVoter);
+    return overdue.stream()
+        .map(Report::node)
+        .filter(node -> servesVoter || !groups.isVoter(node))
+        .toList();
+  }
+
+  /** Returns true if one Cluster among the reports has most voters, and more nodes than served. */
+  private static boolean hasWinner(
+      List<Report> foreign, List<ClusterNode> served, Majorities groups) {
+    for (Report report : foreign) {
+      Set<Long> uids = new HashSet<>(report.members());
+      List<ClusterNode> cluster =
+          foreign.stream().map(Report::node).filter(node -> uids.contains(node.uid())).toList();
+      if (cluster.size() > served.size() && groups.areMostVoters(cluster)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,48 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Finds the members of the served Cluster that never ask for a lease, usually because their list of
+ * Raft members is wrong. Sharding gives such a node shards, which it cannot run. The node does not
+ * end by itself, because it cannot tell a wrong list from an outage of the group.
+ *
+ * <p>A misconfigured node can also form a coordination group of its own, to which all healthy nodes
+ * are strangers. So one or two lease holders act only if they outnumber the strangers.
+ */
+final class Strangers {
+  private static final int TRUSTED_HOLDERS = 3;
+
+  private final long patienceNanos;
+  private final Map<ClusterNode, Long> sinceNanos = new HashMap<>();
+
+  Strangers(long patienceNanos) {
+    this.patienceNanos = patienceNanos;
+  }
+
+  void clear() {
+    sinceNanos.clear();
+  }
+
+  /**
+   * Returns the strangers that have not reported for too long.
+   *
+   * @param holders the recent reports of the nodes that are granted leases
+   * @param isMissing matches the nodes that could have reported, but have not
+   */
+  List<ClusterNode> overdue(List<Report> holders, Predicate<ClusterNode> isMissing, long nowNanos) {
+    List<ClusterNode> named =
+        holders.stream().flatMap(one -> one.strangers().stream()).distinct().toList();
+    boolean isTrusted = holders.size() >= TRUSTED_HOLDERS || holders.size() > named.size();
+    List<ClusterNode> missing = isTrusted ? named.stream().filter(isMissing).toList() : List.of();
+    sinceNanos.keySet().retainAll(missing);
+    missing.forEach(node -> sinceNanos.putIfAbsent(node, nowNanos));
+    return missing.stream()
+        .filter(node -> nowNanos - sinceNanos.getOrDefault(node, nowNanos) >= patienceNanos)
+        .toList();
+  }
+}
