@@ -1,4 +1,5 @@
-# The carts, with src/main/resources/kubernetes.conf. docs/operations/kubernetes.md explains this file.
+# The carts, with src/main/resources/kubernetes.conf. docs/operations/kubernetes.md explains this file,
+# and how to create the Secret carts-tls.
 # The pods become ready when you have formed the groups, once and by hand: kubectl exec -it carts-0 -- raft init
 apiVersion: v1
 kind: Service
@@ -23,6 +24,7 @@ spec:
   serviceName: carts
   replicas: 3 # at least as many as pekko-raft.node.members lists; further pods are clients
   podManagementPolicy: Parallel # no pod is ready before a majority of the listed ones is there
+  updateStrategy: { type: OnDelete } # run ./roll-out after a change: RollingUpdate can stop a member while another is down
   minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: carts } }
   template:
@@ -54,6 +56,8 @@ spec:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: key-store-password } } }
+            - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: trust-store-password } } }
           ports: [{ name: remoting, containerPort: 2551 }, { name: management, containerPort: 7626 }, { name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { path: /alive, port: management }, periodSeconds: 2, failureThreshold: 150 }
           livenessProbe: { httpGet: { path: /alive, port: management }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
@@ -61,8 +65,10 @@ spec:
           resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 2Gi } }
           lifecycle: { preStop: { exec: { command: [sleep, "5"] } } } # until the Service sends no more requests
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-          volumeMounts: [{ name: data, mountPath: /data }, { name: tmp, mountPath: /tmp }]
-      volumes: [{ name: tmp, emptyDir: {} }] # RocksDB unpacks its native library there
+          volumeMounts: [{ name: data, mountPath: /data }, { name: tmp, mountPath: /tmp }, { name: tls, mountPath: /run/secrets/tls, readOnly: true }]
+      volumes:
+        - { name: tmp, emptyDir: {} } # RocksDB unpacks its native library there
+        - { name: tls, secret: { secretName: carts-tls } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOncePod], resources: { requests: { storage: 10Gi } } }
@@ -77,7 +83,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: carts }
-spec: # whoever reaches port 2551 can change everything, so only the application and its backups may
+spec: # only the application and its backups may reach remoting and Pekko Management, which has no TLS here
   podSelector: { matchLabels: { app: carts } }
   policyTypes: [Ingress]
   ingress:
@@ -110,9 +116,19 @@ spec:
             fsGroup: 10001
             fsGroupChangePolicy: OnRootMismatch
             seccompProfile: { type: RuntimeDefault }
+          affinity:
+            podAffinity: # the first job decides the zone of the backups' volume, which a restore mounts with that of carts-0
+              preferredDuringSchedulingIgnoredDuringExecution:
+                - weight: 100
+                  podAffinityTerm:
+                    topologyKey: topology.kubernetes.io/zone
+                    labelSelector: { matchLabels: { statefulset.kubernetes.io/pod-name: carts-0 } }
           containers:
             - name: backup
               image: carts:latest # yours
+              env:
+                - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: key-store-password } } }
+                - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: trust-store-password } } }
               command:
                 - sh
                 - -c
@@ -123,5 +139,8 @@ spec:
                   exit 1
               resources: { requests: { cpu: 250m, memory: 768Mi }, limits: { memory: 768Mi } }
               securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-              volumeMounts: [{ name: backups, mountPath: /backups }, { name: tmp, mountPath: /tmp }]
-          volumes: [{ name: backups, persistentVolumeClaim: { claimName: carts-backups } }, { name: tmp, emptyDir: {} }]
+              volumeMounts: [{ name: backups, mountPath: /backups }, { name: tmp, mountPath: /tmp }, { name: tls, mountPath: /run/secrets/tls, readOnly: true }]
+          volumes:
+            - { name: backups, persistentVolumeClaim: { claimName: carts-backups } }
+            - { name: tmp, emptyDir: {} }
+            - { name: tls, secret: { secretName: carts-tls } }

@@ -22,7 +22,8 @@ class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
   private static final Path CARTS = Path.of("examples/carts");
   private static final Pattern VARIABLE =
-      Pattern.compile("name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*fieldPath: (\\S+))");
+      Pattern.compile(
+          "name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*(?:fieldPath|key): (\\S+))");
 
   /** Returns the environment that a manifest gives to one of its pods. */
   private static Map<String, String> variables(Path manifest, String pod) throws IOException {
@@ -32,7 +33,8 @@ class KubernetesFileTest {
     Matcher found = VARIABLE.matcher(Files.readString(manifest));
     while (found.find()) {
       variables.put(
-          found.group(1), found.group(2) == null ? fields.get(found.group(3)) : found.group(2));
+          found.group(1),
+          found.group(2) == null ? fields.getOrDefault(found.group(3), "secret") : found.group(2));
     }
     return variables;
   }
@@ -55,12 +57,15 @@ class KubernetesFileTest {
   }
 
   @Test
-  void the_manifest_has_the_ports_and_the_volume_of_the_application() throws IOException {
+  void the_manifest_has_the_ports_and_the_volumes_of_the_application() throws IOException {
     Config pod = application("carts-0");
     assertThat(Files.readString(CARTS.resolve("kubernetes.yaml")))
         .contains(
             "remoting, containerPort: " + pod.getInt("pekko.remote.artery.canonical.port"),
             "http, containerPort: " + pod.getInt("carts.http.port"),
+            "tls, mountPath: "
+                + Path.of(pod.getString("pekko.remote.artery.ssl.config-ssl-engine.key-store"))
+                    .getParent(),
             "data, mountPath: " + Path.of(pod.getString("pekko-raft.node.data-dir")).getParent());
   }
 

@@ -76,6 +76,10 @@ final class CartsMachines {
     return running.current();
   }
 
+  RunningProgram process(String id) {
+    return running.get(id);
+  }
+
   void kill(String id) {
     running.end(id);
   }

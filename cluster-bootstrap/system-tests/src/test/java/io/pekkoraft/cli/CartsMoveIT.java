@@ -215,11 +215,15 @@ class CartsMoveIT {
   }
 
   /**
-   * Returns a command from a page of the manual, ready to run in the first pod. Only the address in
-   * the command is replaced.
+   * Returns a command from a page of the manual, ready to run in the first pod. It gets the address
+   * and the configuration of that pod.
    */
   private Program follow(String page, String beginning) throws IOException {
     return pods.exec(
-        0, Procedure.of(page).command(beginning).replaceAll("\\S+:2551", pods.remoting(0)));
+        0,
+        Procedure.of(page)
+            .command(beginning)
+            .replaceAll("\\S+:2551", pods.remoting(0))
+            .replaceFirst("^java", "java -Dconfig.resource=kubernetes.conf"));
   }
 }

@@ -41,12 +41,14 @@ final class CartsPods implements AutoCloseable {
   private final List<String> settings = new ArrayList<>();
   private final Path volumes;
   private final CartsImage image;
+  private final CartsSecret secret;
   private final String manifest;
   private final HeadlessService service;
 
   CartsPods(Path volumes) throws IOException {
     this.volumes = volumes;
     image = CartsImage.build(Files.createDirectory(volumes.resolve("app")));
+    secret = CartsSecret.createIn(Files.createDirectory(volumes.resolve("tls")));
     manifest = Files.readString(CartsSample.file("kubernetes.yaml"));
     service = new HeadlessService("carts." + NAMESPACE + ".svc.cluster.local", addresses.values());
   }
@@ -97,7 +99,7 @@ final class CartsPods implements AutoCloseable {
             NAMESPACE,
             "status.podIP",
             address(pod));
-    Map<String, String> variables = new HashMap<>();
+    Map<String, String> variables = new HashMap<>(CartsSecret.PASSWORDS);
     VARIABLE
         .matcher(manifest)
         .results()
@@ -106,6 +108,7 @@ final class CartsPods implements AutoCloseable {
         new ArrayList<>(List.of(command().group(1).replace("\"", "").split(", ", -1)));
     options.replaceAll(option -> option.replace("=/app/", "=" + image.app() + "/"));
     options.addAll(settings);
+    options.addAll(secret.javaOptions());
     options.addAll(service.javaOptions());
     options.addAll(
         List.of(
@@ -119,11 +122,21 @@ final class CartsPods implements AutoCloseable {
     RunningProgram process =
         CartsSample.shell("exec " + command)
             .variable("CLASSPATH", image.classPath(libraries))
-            .variable("JDK_JAVA_OPTIONS", '"' + String.join("\" \"", options) + '"')
+            .variable("JDK_JAVA_OPTIONS", quoted(options))
             .variables(variables)
             .logTo(volumes.resolve("carts-%d-at-%s.log".formatted(pod, address(pod))))
             .start();
     running.put(pod, process);
+  }
+
+  private static String quoted(List<String> options) {
+    return '"' + String.join("\" \"", options) + '"';
+  }
+
+  private Program withSecret(Program shell) {
+    return shell
+        .variables(CartsSecret.PASSWORDS)
+        .variable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + quoted(secret.javaOptions()));
   }
 
   void startReady(List<Integer> pods) {
@@ -174,7 +187,9 @@ final class CartsPods implements AutoCloseable {
 
   /** Does what {@code kubectl exec} does. */
   Program exec(int pod, String command) {
-    return CartsSample.typed(command).variable("POD_IP", address(pod)).variable("PORT", port);
+    return withSecret(CartsSample.typed(command))
+        .variable("POD_IP", address(pod))
+        .variable("PORT", port);
   }
 
   /** Runs a command in a pod, requires success, and returns the output. */
@@ -184,14 +199,17 @@ final class CartsPods implements AutoCloseable {
 
   /** Runs a pod that mounts the backups and the first member's volume. It has to succeed. */
   void runJob(String command) throws IOException {
+    job(command).output();
+  }
+
+  private Program job(String command) throws IOException {
     Files.createDirectories(volumes.resolve("backups"));
-    CartsSample.shell(
+    return CartsSample.shell(
             command
                 .replace("/backups", "backups")
                 .replace("/data/raft", data(0).getFileName().toString()))
         .in(volumes)
-        .variable("PORT", port)
-        .output();
+        .variable("PORT", port);
   }
 
   /** Runs the script of the CronJob, with a {@code getent} that knows the running pods. */
@@ -200,7 +218,8 @@ final class CartsPods implements AutoCloseable {
     addresses.forEach(
         (pod, address) ->
             getent.append("'hosts carts-%d.carts') echo \"%s  $2\" ;;\n".formatted(pod, address)));
-    runJob(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:"));
+    withSecret(job(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:")))
+        .output();
   }
 
   void assertThreeVoters() {

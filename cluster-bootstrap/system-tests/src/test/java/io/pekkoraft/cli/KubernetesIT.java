@@ -2,137 +2,195 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cli.Kubelets.Pod;
 import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
-import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPairGenerator;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Collections;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that a Kubernetes API server accepts the manual's manifests, with strict validation and at
- * the Pod Security level {@code restricted}. {@code -Draft.kubernetes=DIR} names the directory with
- * {@code etcd}, {@code kube-apiserver} and {@code kubectl}.
+ * Runs the manual's manifests under Kubernetes' controllers and scheduler, with strict validation
+ * and at the Pod Security level {@code restricted}. {@code -Draft.kubernetes=DIR} names the
+ * directory with {@code etcd}, {@code kubectl} and Kubernetes' servers.
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
 @Tag("machine")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {
-  private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));
-  private static final Path FILES = Checkout.file("docs/operations");
-  private static final Path CARTS =
-      Checkout.file("cluster-bootstrap/examples/carts/kubernetes.yaml");
+  private static final String CARTS = "cluster-bootstrap/examples/carts/";
+  private static final String MANIFEST = CARTS + "kubernetes.yaml";
 
-  @TempDir Path home;
+  private Path home;
+  private Procedure manual;
+  private KubernetesControlPlane cluster;
+  private Kubelets kubelets;
+  private int namespaces;
 
-  private final List<RunningProgram> servers = new ArrayList<>();
+  @BeforeAll
+  void startKubernetes(@TempDir Path directory) throws Exception {
+    home = directory;
+    manual = Procedure.of("operations/kubernetes.md");
+    cluster = new KubernetesControlPlane(Path.of(System.getProperty("raft.kubernetes")), home);
+    cluster.start();
+  }
 
-  @AfterEach
+  @AfterAll
   void end() {
-    Collections.reverse(servers);
-    servers.forEach(RunningProgram::terminate);
-    servers.forEach(RunningProgram::awaitEnd);
+    cluster.close();
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
-  private Program program(String name, Object... arguments) {
-    return Program.of(PROGRAMS.resolve(name)).with(arguments).in(home);
-  }
-
-  private Program kubectl(String server, Object... arguments) {
-    return program("kubectl", arguments)
-        .with("--server", server, "--token", "secret", "--insecure-skip-tls-verify")
-        .variable("KUBECONFIG", home.resolve("none"));
+  @BeforeEach
+  void enterNewNamespace() {
+    // For pod templates, the API server only warns about violations.
+    cluster.type(
+        """
+        kubectl create namespace NAME
+        kubectl label namespace NAME pod-security.kubernetes.io/warn=restricted
+        kubectl config set-context --current --namespace NAME
+        """
+            .replace("NAME", "test-" + ++namespaces));
+    kubelets = new Kubelets(cluster);
   }
 
   @Test
-  void the_manifests_pass_strict_validation_and_the_restricted_security_level() throws Exception {
-    String etcd = "http://127.0.0.1:" + freePort();
-    String peers = "http://127.0.0.1:" + freePort();
-    servers.add(
-        program(
-                "etcd",
-                "--data-dir=etcd",
-                "--listen-client-urls=" + etcd,
-                "--advertise-client-urls=" + etcd,
-                "--listen-peer-urls=" + peers,
-                "--initial-advertise-peer-urls=" + peers,
-                "--initial-cluster=default=" + peers)
-            .start());
-    KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
-    keys.initialize(2048);
-    String key =
-        Base64.getMimeEncoder(64, new byte[] {'\n'})
-            .encodeToString(keys.generateKeyPair().getPrivate().getEncoded());
-    Files.writeString(
-        home.resolve("key"),
-        "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n");
-    Files.writeString(home.resolve("tokens"), "secret,admin,1,\"system:masters\"\n");
-    int port = freePort();
-    servers.add(
-        program(
-                "kube-apiserver",
-                "--etcd-servers=" + etcd,
-                "--cert-dir=certificates",
-                "--bind-address=127.0.0.1",
-                "--advertise-address=127.0.0.1",
-                "--secure-port=" + port,
-                "--service-account-key-file=key",
-                "--service-account-signing-key-file=key",
-                "--service-account-issuer=https://localhost",
-                "--token-auth-file=tokens",
-                "--service-cluster-ip-range=10.99.0.0/24",
-                "--disable-admission-plugins=ServiceAccount")
-            .start());
-    String server = "https://127.0.0.1:" + port;
-    Waiting.until(
-        "the API server is ready",
-        () -> kubectl(server, "get", "namespace", "default").run().exitCode() == 0,
-        () -> servers.stream().map(RunningProgram::output).toList());
-    // For pod templates, the API server only warns about violations.
-    kubectl(server, "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted")
-        .output();
-    Page page = Page.of("docs/operations/kubernetes.md");
-    Path restore = Files.writeString(home.resolve("restore.yaml"), page.blocks("yaml").get(0));
-    for (Path file : List.of(FILES.resolve("kubernetes.yaml"), CARTS, restore)) {
-      apply(server, file);
+  void a_rollout_stops_no_second_member_while_a_machine_is_down() throws IOException {
+    deploy(MANIFEST);
+    kubelets.loseMachineOf("carts-0");
+    cluster.type("kubectl set image statefulset/carts carts=second");
+
+    try (RunningProgram script = rollOut("carts").start()) {
+      keepMajorityUntil(script, () -> script.output().contains("Waiting: 2 of 3"));
+      kubelets.repairMachines();
+      finish(script);
     }
-
-    String serving = podsOfCarts(server);
-    String patch = page.find("kubectl patch statefulset carts -p '([^']+)'").get(0);
-    kubectl(server, "patch", "statefulset", "carts", "-p", patch).output();
-    assertThat(podsOfCarts(server)).contains("infinity").doesNotContain("Probe", "carts.Main");
-    apply(server, CARTS);
-    assertThat(podsOfCarts(server)).isEqualTo(serving);
+    assertThat(kubelets.ended()).containsExactly("carts-0", "carts-2", "carts-1");
+    assertThat(kubelets.pods()).extracting(Pod::image).containsOnly("second");
   }
 
-  private void apply(String server, Path file) {
-    Program.Ended applied =
-        kubectl(server, "apply", "--validate=strict", "--warnings-as-errors", "-f", file).run();
-    assertThat(applied.exitCode()).as(applied.output()).isZero();
+  @Test
+  void a_broken_version_costs_one_pod_and_can_be_undone() throws IOException {
+    deploy(MANIFEST);
+    cluster.type("kubectl set image statefulset/carts carts=broken");
+
+    try (RunningProgram script = rollOut("carts").start()) {
+      keepMajorityUntil(script, () -> hasPod("carts-2", "broken"));
+      cluster.type(manual.command("kubectl rollout undo"));
+      assertThat(script.awaitEnd()).isOne();
+      assertThat(script.output()).contains("Run this command again");
+    }
+    finishRollout("carts");
+    assertThat(kubelets.ended()).containsOnly("carts-2");
+    assertThat(kubelets.pods()).extracting(Pod::image).containsOnly("carts:latest");
   }
 
-  private String podsOfCarts(String server) {
-    return kubectl(server, "get", "statefulset", "carts", "-o", "jsonpath={.spec.template}")
+  @Test
+  void the_servers_can_switch_to_the_script() throws IOException {
+    deploy("docs/operations/kubernetes.yaml");
+    assertThat(rollOut("raft").run().output()).contains("First set its updateStrategy");
+
+    cluster.type(manual.command("kubectl patch statefulset raft"));
+    cluster.type(manual.command("kubectl rollout restart statefulset/raft"));
+    finishRollout("raft");
+    assertThat(kubelets.ended()).containsExactly("raft-2", "raft-1", "raft-0");
+  }
+
+  @Test
+  void the_pods_that_restore_and_recover_find_their_volumes_in_one_zone() throws IOException {
+    deploy(MANIFEST);
+    cluster.type(manual.command("kubectl wait"));
+    assertThat(kubelets.pods()).extracting(Pod::machine).doesNotHaveDuplicates();
+    cluster.type(manual.command("kubectl create job"));
+    kubelets.runUntil("the backup runs", () -> kubelets.serving() == 4);
+    cluster.type(manual.command("kubectl scale statefulset/carts --replicas=0"));
+    kubelets.runUntil("only the backup is left", () -> kubelets.pods().size() == 1);
+
+    String restore = manual.block("yaml");
+    apply(restore);
+    apply(
+        restore
+            .replace("carts-restore", "carts-recover")
+            .replace("carts-0", "carts-1")
+            .replaceAll(".*name: backups.*\n", ""));
+    kubelets.runUntil("both pods run beside the backup", () -> kubelets.serving() == 3);
+  }
+
+  @Test
+  void the_secret_of_the_manual_has_the_keys_that_the_pods_read() throws IOException {
+    CartsSecret.createIn(home);
+    cluster
+        .shell(manual.command("kubectl create secret generic carts-tls"))
+        .variables(CartsSecret.PASSWORDS)
         .output();
+
+    assertThat(cluster.type("kubectl describe secret carts-tls"))
+        .contains(Page.of(MANIFEST).find("name: carts-tls, key: (\\S+)"))
+        .contains(manual.page().find("/run/secrets/tls/([^\"]+)"));
+  }
+
+  @Test
+  void applying_the_manifest_undoes_the_patch_for_the_import() throws IOException {
+    String template = "kubectl get statefulset carts -o 'jsonpath={.spec.template}'";
+    apply(Page.of(MANIFEST).text());
+    String serving = cluster.type(template);
+
+    cluster.type(manual.page().find("(kubectl patch statefulset carts -p '[^']+')").get(0));
+    assertThat(cluster.type(template)).contains("infinity").doesNotContain("Probe", "carts.Main");
+    apply(Page.of(MANIFEST).text());
+    assertThat(cluster.type(template)).isEqualTo(serving);
+  }
+
+  private void apply(String manifest) throws IOException {
+    Files.writeString(home.resolve("applied.yaml"), manifest);
+    cluster.type("kubectl apply --validate=strict --warnings-as-errors -f applied.yaml");
+  }
+
+  private void deploy(String file) throws IOException {
+    apply(Page.of(file).text());
+    kubelets.runUntil("three pods are ready", () -> kubelets.serving() == 3);
+  }
+
+  private boolean hasPod(String name, String image) {
+    return kubelets.pods().stream()
+        .anyMatch(pod -> pod.name().equals(name) && pod.image().equals(image));
+  }
+
+  private Program rollOut(String name) {
+    return cluster
+        .shell("exec \"$SCRIPT\" " + name)
+        .variable("SCRIPT", Checkout.file(CARTS + "roll-out"));
+  }
+
+  private void finishRollout(String name) {
+    try (RunningProgram script = rollOut(name).start()) {
+      finish(script);
+    }
+  }
+
+  private void finish(RunningProgram script) {
+    keepMajorityUntil(script, () -> false);
+    assertThat(script.awaitEnd()).as(script.output()).isZero();
+    kubelets.runUntil("the pods are listed", () -> true);
+    assertThat(kubelets.serving()).isEqualTo(3);
+  }
+
+  /** Runs the kubelets until the condition holds or the script ends. */
+  private void keepMajorityUntil(RunningProgram script, BooleanSupplier isDone) {
+    kubelets.runUntil(
+        "the rollout advances",
+        () -> kubelets.serving() < 2 || !script.isAlive() || isDone.getAsBoolean());
+    assertThat(kubelets.serving()).as("%s: %s", kubelets.pods(), script.output()).isGreaterThan(1);
   }
 }

@@ -1,0 +1,31 @@
+package io.pekkoraft.cli;
+
+import io.pekkoraft.testing.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The contents of the Secret {@code carts-tls}, created with the manual's commands. */
+record CartsSecret(Path directory) {
+  static final Map<String, String> PASSWORDS =
+      Map.of("KEY_STORE_PASSWORD", "secret", "TRUST_STORE_PASSWORD", "another");
+
+  static CartsSecret createIn(Path directory) throws IOException {
+    String commands = Procedure.of("operations/secure.md", "Between processes").block("");
+    String name = Procedure.of("operations/kubernetes.md").command("subjectAltName=");
+    Program.of("bash", "-euc", commands.replace("subjectAltName=IP:10.0.0.1", name))
+        .in(directory)
+        .variables(PASSWORDS)
+        .output();
+    return new CartsSecret(directory);
+  }
+
+  /** Returns the options that replace the paths at which a pod mounts the key stores. */
+  List<String> javaOptions() {
+    String engine = "-Dpekko.remote.artery.ssl.config-ssl-engine.";
+    return List.of(
+        engine + "key-store=" + directory.resolve("node.p12"),
+        engine + "trust-store=" + directory.resolve("authority.p12"));
+  }
+}
