@@ -70,7 +70,7 @@ class CartsClusterIT {
     MEMBERS.forEach(this::start);
 
     awaitExpulsionOfD("it is not a member of the Cluster that the log serves");
-    shoppers.fillAndCount(client, 0);
+    shoppers.fillAndCount(client, 2); // The oldest member ends if it has handed over to d.
   }
 
   @Test
@@ -92,8 +92,6 @@ class CartsClusterIT {
     assertThat(d.awaitEnd()).as(d.output()).isEqualTo(DOWNED);
     assertThat(machines.logs())
         .containsPattern(machines.port("d") + "#\\S+ was expelled because " + reason);
-    machines.kill("d");
-    machines.awaitReady();
   }
 
   private void start(String id, String... own) {

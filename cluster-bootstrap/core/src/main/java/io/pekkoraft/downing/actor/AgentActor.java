@@ -159,7 +159,11 @@ final class AgentActor extends AbstractBehavior<Object> {
     if (envelope.message() instanceof Verdict verdict) {
       long now = clock.monotonicNanos();
       update(now); // Before the reply renews the lease, so that any pause is logged and counted.
+      boolean wasWaiting = agent.state() == NodeAgent.State.WAITING;
       agent.onVerdict(verdict, now);
+      if (wasWaiting && agent.state() == NodeAgent.State.RUNNING) {
+        cluster.onFirstLease(getContext().getSelf());
+      }
       // If the leader is of another epoch, keep reporting to all members.
       if (!envelope.relayed() && verdict.epoch() == agent.epoch()) {
         leader = envelope.from();

@@ -22,5 +22,8 @@ interface ClusterMembership extends ClusterPort {
   /** The actor has to pass the events to {@link #onEvent}. */
   void subscribe(ActorRef<Object> actor);
 
+  /** Called when the node's Cluster is known to be the served one. Causes further events. */
+  default void onFirstLease(ActorRef<Object> actor) {}
+
   void onEvent(Object event, NodeAgent agent);
 }

@@ -27,10 +27,14 @@ import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
 final class PekkoCluster implements ClusterMembership {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+
   /** The time allowed for the other nodes to learn of an expulsion. */
   private static final Duration SELF_DOWN_DELAY = Duration.ofMillis(500);
 
@@ -93,6 +97,11 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   @Override
+  public void onFirstLease(ActorRef<Object> actor) {
+    SingletonManagers.askForStates(system, Adapter.toClassic(actor));
+  }
+
+  @Override
   public void onEvent(Object event, NodeAgent agent) {
     if (event instanceof ClusterEvent.MemberEvent change) {
       onMember(change, agent);
@@ -107,8 +116,20 @@ final class PekkoCluster implements ClusterMembership {
       UniqueAddress by = of.remoteAddress();
       quarantined.add(by.uid());
       agent.onQuarantinedBy(new ClusterNode(by.address().toString(), by.uid()));
+    } else if (SingletonManagers.hasHandedOver(event)) {
+      endUnlessLeaving(agent);
     }
     quarantined.retainAll(members.keySet());
+  }
+
+  private void endUnlessLeaving(NodeAgent agent) {
+    if (agent.resigned() == null && cluster.selfMember().status().equals(MemberStatus.up())) {
+      LOG.warn(
+          "This node has handed its singletons over to a node of another Cluster, and Pekko cannot"
+              + " start them here again. The node ends, and has to be restarted.");
+      agent.resign(Expulsion.Cause.DOWNED);
+      down(self());
+    }
   }
 
   private void onMember(ClusterEvent.MemberEvent change, NodeAgent agent) {

@@ -1,0 +1,43 @@
+package io.pekkoraft.downing.actor;
+
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.FSM;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Finds out whether this node's singleton managers have handed over to another Cluster.
+ *
+ * <p>When Pekko removes the oldest node, the next oldest asks that node's address for the handover.
+ * A new process there complies even if it has formed a second Cluster. It stays the oldest node of
+ * that Cluster, but never runs a singleton or shard coordinator again. A mailbox cannot filter the
+ * request, because Pekko keeps only one deployment below {@code /singletonManager*}.
+ */
+final class SingletonManagers {
+  private static final Set<String> HANDED_OVER = Set.of("HandingOver", "End");
+
+  private SingletonManagers() {}
+
+  /** Asks the managers in the first two levels below the guardians, which include Sharding's. */
+  static void askForStates(ActorSystem<?> system, ActorRef replyTo) {
+    ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+    Stream.of(provider.systemGuardian(), provider.guardian())
+        .flatMap(guardian -> LocalWork.namedChildren(guardian).stream())
+        .flatMap(top -> Stream.concat(Stream.of(top), LocalWork.namedChildren(top).stream()))
+        .filter(actor -> LocalWork.className(actor).equals(ChosenMailbox.MANAGER))
+        .forEach(
+            manager -> {
+              manager.tell(new FSM.SubscribeTransitionCallBack(replyTo), replyTo);
+              manager.tell(new FSM.UnsubscribeTransitionCallBack(replyTo), replyTo);
+            });
+  }
+
+  /** Returns true if the message is the answer of a manager that has given its singleton up. */
+  static boolean hasHandedOver(Object message) {
+    return message instanceof FSM.CurrentState<?> answer
+        && HANDED_OVER.contains(String.valueOf(answer.state()));
+  }
+}
