@@ -303,7 +303,7 @@ final class DowningSwarm {
             .filter(one -> !joinsOnlyVoters || one.machine instanceof MemberMachine)
             .filter(
                 one ->
-                    calm && !joinsOnlyVoters
+                    (calm && !joinsOnlyVoters)
                         ? one.mayRun()
                         : one.isAlive() && one.agent.state() != NodeAgent.State.ENDED)
             .toList();
