@@ -66,7 +66,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     INSTANCE
   }
 
-  /** Ends the pause that follows a write to a full disk. */
+  /** Ends the pause that follows a failed write. */
   private record Resume() implements Command {}
 
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
@@ -84,8 +84,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
   /**
-   * The snapshot of each part that arrived while this actor was pausing for a full disk. The parts
-   * are rejected only after the pause, because the sender retries a rejected part immediately.
+   * The snapshot of each part that arrived while this actor was pausing. The parts are rejected
+   * only after the pause, because the sender retries a rejected part immediately.
    */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
@@ -218,17 +218,11 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   private void onNotStored(SnapshotDescriptor snapshot, IOException cause) {
-    boolean isFull = files.lacksRoomFor(snapshot.length());
     closeTransfer();
-    String what =
-        "[%s] cannot take a snapshot of %d bytes from another member: %s. "
+    String refusal =
+        ("[%s] cannot take a snapshot of %d bytes from another member: %s. Free some space or"
+                + " check that disk, and the member goes on by itself")
             .formatted(files.describe(), snapshot.length(), cause.getMessage());
-    if (!isFull) {
-      String advice = "Check that disk, and start the member again";
-      node.tell(new NodeCommand.StorageFailed(new IOException(what + advice, cause)));
-      return;
-    }
-    String refusal = what + "Free some space, and the member goes on by itself";
     if (!hasWarnedOfRoom) {
       hasWarnedOfRoom = true;
       LOG.warn("{}", refusal);

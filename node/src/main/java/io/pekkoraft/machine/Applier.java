@@ -12,6 +12,8 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.persistence.snapshot.ListedState;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
@@ -318,11 +320,11 @@ public final class Applier {
     return stopped != null;
   }
 
-  /** Reports a full disk or store damage found by a query, a commit, an export or a check. */
+  /** Reports a transient error or damage found by a query, a commit, an export or a check. */
   public @Nullable NodeCommand checkStore() {
-    Throwable diskFull = answers.takeDiskFull();
-    if (diskFull != null && stopped == null) {
-      return failed(appliedIndex, diskFull);
+    Throwable storeError = answers.takeStoreError();
+    if (storeError != null && stopped == null) {
+      return failed(appliedIndex, storeError);
     }
     StateLostException lost = stopped == null && store != null ? store.damage() : null;
     if (lost == null || appliedIndex == 0 || hasReportedDamage) {
@@ -389,16 +391,26 @@ public final class Applier {
    */
   public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> background) {
     if (stopped == null && store != null && appliedIndex == stateIndex()) {
-      return store.beginCommit(appliedIndex, appliedHash, own, background);
+      return noteStoreError(store.beginCommit(appliedIndex, appliedHash, own, background));
     }
     return commitOrWrite(background);
+  }
+
+  /** An idle member has no command or query that would notice the error of its store. */
+  private @Nullable NodeCommand noteStoreError(@Nullable NodeCommand ofCommit) {
+    if (ofCommit instanceof NodeCommand.SnapshotNotTaken failed) {
+      answers.noteIfTransient(failed.cause().getCause());
+    }
+    return ofCommit;
   }
 
   private @Nullable NodeCommand commitOrWrite(Consumer<Supplier<NodeCommand>> background) {
     if (stopped != null) {
       return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
-    return store != null ? commit(store) : writing.write(appliedIndex, own, false, background);
+    return store != null
+        ? noteStoreError(commit(store))
+        : writing.write(appliedIndex, own, false, background);
   }
 
   /**
@@ -434,8 +446,12 @@ public final class Applier {
         files.open(new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()))) {
       return restore(snapshot.index(), in);
     } catch (IOException e) {
+      if (TransientIoException.isCauseOf(e)) {
+        return failed(snapshot.index(), e);
+      }
       // A file-list snapshot shares files with the store, so treat this as damage to the store.
-      return e instanceof SnapshotDamagedException && FileList.isList(snapshot.file())
+      return (e instanceof SnapshotDamagedException || e instanceof UnreadableBlockException)
+              && FileList.isList(snapshot.file())
           ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage())))
           : new NodeCommand.StorageFailed(e);
     }

@@ -5,6 +5,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.file.TransientIoException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ final class QueryAnswers {
   private final MachineAdapter machine;
   private final @Nullable DurableState store;
 
-  private final AtomicReference<@Nullable Throwable> diskFull = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> storeError = new AtomicReference<>();
 
   QueryAnswers(MachineAdapter machine, @Nullable DurableState store) {
     this.machine = machine;
@@ -52,17 +53,22 @@ final class QueryAnswers {
     }
   }
 
-  /** Returns and clears the exception of a query that failed because the disk is full. */
-  @Nullable Throwable takeDiskFull() {
-    return diskFull.get() == null ? null : diskFull.getAndSet(null);
+  /** Returns and clears the exception that {@link #noteIfTransient} has kept. */
+  @Nullable Throwable takeStoreError() {
+    return storeError.get() == null ? null : storeError.getAndSet(null);
+  }
+
+  /** Keeps a transient error of the store, which may refuse all work until it is rolled back. */
+  boolean noteIfTransient(@Nullable Throwable thrown) {
+    boolean isTransient = thrown instanceof LocalFailure && TransientIoException.isCauseOf(thrown);
+    if (isTransient) {
+      storeError.set(thrown);
+    }
+    return isTransient;
   }
 
   ReadOutcome refusal(Throwable thrown) {
-    boolean isDiskFull = thrown instanceof LocalFailure && DiskFullException.isCauseOf(thrown);
-    if (isDiskFull) {
-      diskFull.set(thrown);
-    }
-    if (isDiskFull
+    if (noteIfTransient(thrown)
         || (store instanceof ReplaceableStore replaceable && replaceable.damage() != null)) {
       // The query is not at fault, so the client may try again.
       return new ReadOutcome.Refused(new Outcome.MemberFailed(thrown.toString()));

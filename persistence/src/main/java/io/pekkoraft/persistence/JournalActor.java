@@ -9,6 +9,7 @@ import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
@@ -459,6 +460,7 @@ class JournalActor extends AbstractPersistentActor {
   private static boolean isDamage(Throwable cause) {
     return cause instanceof EventsLostException
         || cause instanceof WalDamagedException
+        || cause instanceof UnreadableBlockException
         || cause instanceof SnapshotDamagedException;
   }
 

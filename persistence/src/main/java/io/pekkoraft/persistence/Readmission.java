@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence;
 
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
@@ -35,6 +36,7 @@ public final class Readmission {
     for (Throwable at = failure; at != null; at = at.getCause()) {
       if (at instanceof EventsLostException
           || at instanceof WalDamagedException
+          || at instanceof UnreadableBlockException
           || at instanceof SnapshotDamagedException
           || (at instanceof JournalRefusedException refused
               && refused.reason() != Reason.FOREIGN)) {

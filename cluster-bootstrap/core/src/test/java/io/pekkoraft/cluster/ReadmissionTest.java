@@ -316,7 +316,7 @@ class ReadmissionTest {
       cluster.machine("c").hangNoMore();
       cluster.elapse(Duration.ofSeconds(62));
       if (freeBytes == 0) {
-        assertThat(status(cluster, "c", "counter").reason()).contains("is full. Free some space");
+        assertThat(status(cluster, "c", "counter").reason()).contains("No space left", "by itself");
       }
 
       disk.heal();

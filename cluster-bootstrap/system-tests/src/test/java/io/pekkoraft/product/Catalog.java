@@ -89,6 +89,9 @@ final class Catalog {
   static final List<Operation> JOURNAL_OPERATIONS =
       List.of(new ErasureOperation(), new ProjectionControlOperation());
 
+  /** Any run may end with a round of this operation. */
+  static final Operation LAST_OPERATION = new TransientErrorsOperation();
+
   static final List<Fault> FAULTS =
       Stream.of(NetworkFaults.ALL, ProcessFaults.ALL, DiskFaults.ALL)
           .flatMap(List::stream)
@@ -112,7 +115,12 @@ final class Catalog {
   private Catalog() {}
 
   static Stream<Operation> allOperations() {
-    return Stream.of(OPERATIONS, GROUP_OPERATIONS, FINAL_OPERATIONS, JOURNAL_OPERATIONS)
+    return Stream.of(
+            OPERATIONS,
+            GROUP_OPERATIONS,
+            FINAL_OPERATIONS,
+            JOURNAL_OPERATIONS,
+            List.of(LAST_OPERATION))
         .flatMap(List::stream);
   }
 

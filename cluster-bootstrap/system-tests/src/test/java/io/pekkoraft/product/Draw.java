@@ -20,6 +20,7 @@ final class Draw {
   private static final double GROUP_ROUNDS_SHARE = 0.3;
 
   private static final double JOURNAL_ROUND_SHARE = 0.2;
+  private static final double LAST_ROUND_SHARE = 0.2;
   private static final double FAULT_SHARE = 0.6;
 
   private final long seed;
@@ -63,6 +64,7 @@ final class Draw {
     if (deployment.has(Mix.Feature.JOURNAL)) {
       Catalog.JOURNAL_OPERATIONS.forEach(one -> addByChance(one.name(), JOURNAL_ROUND_SHARE));
     }
+    addByChance(Catalog.LAST_OPERATION.name(), LAST_ROUND_SHARE);
     return new Mix(seed, names);
   }
 

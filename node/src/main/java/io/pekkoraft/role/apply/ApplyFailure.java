@@ -3,12 +3,12 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.machine.DiskFullException;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.rules.ApplyRule;
 import io.pekkoraft.state.NodeState;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records why a member has stopped applying entries, and what an operator can do about it. This
- * class also decides when to request a snapshot from a peer. If the disk was full, the member
- * retries locally instead, because a snapshot would need even more space.
+ * class also decides when to request a snapshot from a peer. After a transient error of the
+ * machine, the member retries locally instead, because a snapshot would meet the same error.
  */
 final class ApplyFailure {
   /**
@@ -32,15 +32,15 @@ final class ApplyFailure {
       "free some space on this member's disk or repair the disk, and restart the member. The"
           + " command is not at fault, so do not skip it";
 
-  private static final String FULL_ADVICE =
-      "free some space on the disk of this member, which then goes on by itself. The command is not"
-          + " at fault, so do not skip it";
+  private static final String TRANSIENT_ADVICE =
+      "this member goes on by itself when that error of its machine has passed. If the disk is"
+          + " full, free some space. The command is not at fault, so do not skip it";
 
   /**
-   * The maximum backoff after a full disk, in election timeouts. Retries back off because each may
-   * replay the log.
+   * The maximum backoff after a transient error, in election timeouts. Retries back off because
+   * each may replay the log.
    */
-  private static final int LONGEST_PAUSE_WHEN_FULL = 32;
+  private static final int LONGEST_RETRY_PAUSE = 8;
 
   private final NodeContext node;
 
@@ -61,8 +61,8 @@ final class ApplyFailure {
    */
   private boolean needsOperator;
 
-  private boolean isDiskFull;
-  private long pauseWhenFullNanos;
+  private boolean isTransient;
+  private long retryPauseNanos;
 
   ApplyFailure(NodeContext node) {
     this.node = node;
@@ -90,20 +90,20 @@ final class ApplyFailure {
   boolean canBeHelped(long base) {
     return stopped != null
         && !needsOperator
-        && !isDiskFull
+        && !isTransient
         && (awaitsStateAt > 0 || stopped.index() > base);
   }
 
-  /** Returns whether it is time to retry after a full disk. */
+  /** Returns whether it is time to retry after a transient error. */
   boolean isRetryDue() {
-    return isDiskFull && node.monotonicNanos() - failedAtNanos >= pauseWhenFullNanos;
+    return isTransient && node.monotonicNanos() - failedAtNanos >= retryPauseNanos;
   }
 
-  private long nextPauseWhenFullNanos() {
+  private long nextRetryPauseNanos() {
     long shortest = node.settings().electionTimeoutNanos();
-    long longest = LONGEST_PAUSE_WHEN_FULL * shortest;
+    long longest = LONGEST_RETRY_PAUSE * shortest;
     boolean hasWorked = failedAtNanos - resumedAtNanos > 2 * longest;
-    return hasWorked ? shortest : Math.max(shortest, Math.min(longest, 2 * pauseWhenFullNanos));
+    return hasWorked ? shortest : Math.max(shortest, Math.min(longest, 2 * retryPauseNanos));
   }
 
   /**
@@ -140,9 +140,9 @@ final class ApplyFailure {
     failedAtNanos = node.monotonicNanos();
     threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
-    isDiskFull = DiskFullException.isCauseOf(cause) && !(cause instanceof StateLostException);
-    if (isDiskFull) {
-      pauseWhenFullNanos = nextPauseWhenFullNanos();
+    isTransient = TransientIoException.isCauseOf(cause) && !(cause instanceof StateLostException);
+    if (isTransient) {
+      retryPauseNanos = nextRetryPauseNanos();
     }
     if (cause instanceof StateLostException && index == base) {
       awaitsStateAt = Math.max(1, index);
@@ -160,8 +160,8 @@ final class ApplyFailure {
   }
 
   private String advice(Throwable cause, boolean wasRestoring) {
-    if (isDiskFull) {
-      return FULL_ADVICE;
+    if (isTransient) {
+      return TRANSIENT_ADVICE;
     }
     if (cause instanceof LocalFailure) {
       return LOCAL_ADVICE;
@@ -223,7 +223,7 @@ final class ApplyFailure {
   void restored(long index) {
     awaitsStateAt = 0;
     needsOperator = false;
-    isDiskFull = false;
+    isTransient = false;
     resumedAtNanos = node.monotonicNanos();
     if (stopped != null) {
       stopped = null;

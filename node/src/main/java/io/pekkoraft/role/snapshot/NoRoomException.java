@@ -3,8 +3,8 @@ package io.pekkoraft.role.snapshot;
 import java.io.IOException;
 
 /**
- * Signals that the disk has no space for a received snapshot. The member does not fail, but
- * retries.
+ * Signals that the disk cannot take a received snapshot, usually for lack of space. The member does
+ * not fail, but retries.
  */
 public final class NoRoomException extends IOException {
   private static final long serialVersionUID = 1;

@@ -1,9 +1,11 @@
 package io.pekkoraft.persistence.file;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,24 @@ final class LocalFile implements StorageFile {
   LocalFile(Path path, boolean writable, Runnable closed) throws IOException {
     this.path = path;
     this.closed = closed;
-    this.data = new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
-    this.flushing = writable ? openForFlush(path) : null;
+    this.data = open(path, writable);
+    try {
+      this.flushing = writable ? openForFlush(path) : null;
+    } catch (IOException failed) {
+      data.close();
+      throw failed;
+    }
+  }
+
+  private static RandomAccessFile open(Path path, boolean writable) throws IOException {
+    try {
+      return new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
+    } catch (FileNotFoundException anyError) {
+      boolean isPermitted = Files.isReadable(path) && (!writable || Files.isWritable(path));
+      throw isPermitted
+          ? new TransientIoException(String.valueOf(anyError.getMessage()), anyError)
+          : anyError;
+    }
   }
 
   private static FileChannel openForFlush(Path path) throws IOException {
@@ -46,7 +64,12 @@ final class LocalFile implements StorageFile {
     data.seek(position);
     int read = 0;
     while (read < length) {
-      int count = data.read(target, offset + read, length - read);
+      int count;
+      try {
+        count = data.read(target, offset + read, length - read);
+      } catch (IOException failed) {
+        throw new UnreadableBlockException(path.toString(), position + read, failed);
+      }
       if (count < 0) {
         break;
       }

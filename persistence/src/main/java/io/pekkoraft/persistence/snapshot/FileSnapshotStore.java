@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.file.StoreDirectories;
+import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.persistence.file.TransientRetry;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -47,8 +49,10 @@ public final class FileSnapshotStore extends SnapshotStore {
   private final ExecutionContext background;
   private final int maxLoadAttempts;
   private final int maxObjectBytes;
-  private final @Nullable StoredSnapshots snapshots;
-  private final @Nullable Exception openFailure;
+  private final TransientRetry reads;
+  private final Callable<StoredSnapshots> opening;
+  private @Nullable StoredSnapshots snapshots;
+  private boolean isStopped;
 
   /** Whether the message being handled is the failure of a save. */
   private boolean saveFailed;
@@ -60,25 +64,34 @@ public final class FileSnapshotStore extends SnapshotStore {
     background = system.dispatchers().lookup(config.getString("background-dispatcher"));
     maxLoadAttempts = config.getInt("max-load-attempts");
     maxObjectBytes = (int) Math.min(config.getBytes("max-object-size"), Integer.MAX_VALUE);
-    StoredSnapshots opened = null;
-    Exception failure = null;
-    try {
-      StorageProvider provider =
-          StorageProvider.named(
-              config.getString("storage-provider"), system.dynamicAccess().classLoader());
-      opened =
-          StoredSnapshots.open(
+    reads = new TransientRetry(system.scheduler(), background);
+    opening =
+        () -> {
+          StorageProvider provider =
+              StorageProvider.named(
+                  config.getString("storage-provider"), system.dynamicAccess().classLoader());
+          return StoredSnapshots.open(
               provider.open(
                   StoreDirectories.of(
                       config, system.settings().config(), SECTION, StoreDirectories.DESCRIPTORS)),
               maxObjectBytes);
-    } catch (IOException | RuntimeException cannotOpen) {
-      // Fail each request with this cause, because an actor that failed to start would not reply.
+        };
+    try {
+      snapshots = opening.call();
+    } catch (Exception cannotOpen) {
+      // Each request tries again. An actor that failed to start would not reply.
       LOG.error("The snapshot store cannot be opened", cannotOpen);
-      failure = cannotOpen;
     }
-    snapshots = opened;
-    openFailure = failure;
+  }
+
+  private synchronized StoredSnapshots opened() throws Exception {
+    if (snapshots == null) {
+      if (isStopped) {
+        throw new IOException("the snapshot store has stopped");
+      }
+      snapshots = opening.call();
+    }
+    return snapshots;
   }
 
   /**
@@ -94,8 +107,11 @@ public final class FileSnapshotStore extends SnapshotStore {
 
   @Override
   public void postStop() throws Exception {
-    if (snapshots != null) {
-      snapshots.close();
+    synchronized (this) {
+      isStopped = true;
+      if (snapshots != null) {
+        snapshots.close();
+      }
     }
     super.postStop();
   }
@@ -103,7 +119,7 @@ public final class FileSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return inBackground(store -> load(store, persistenceId, criteria));
+    return reads.run(() -> load(opened(), persistenceId, criteria));
   }
 
   private Optional<SelectedSnapshot> load(
@@ -126,6 +142,9 @@ public final class FileSnapshotStore extends SnapshotStore {
         // The snapshot is intact, so do not silently fall back to an older state.
         throw intact;
       } catch (Exception unusable) {
+        if (TransientIoException.isCauseOf(unusable)) {
+          throw unusable;
+        }
         LOG.warn(
             "Snapshot [{}] of [{}] is skipped", name.file(), Printable.of(persistenceId), unusable);
         failure = unusable;
@@ -207,11 +226,7 @@ public final class FileSnapshotStore extends SnapshotStore {
   }
 
   private <T> Future<T> inBackground(Task<T> task) {
-    StoredSnapshots store = snapshots;
-    if (store == null) {
-      return Futures.failed(openFailure == null ? new IOException("not open") : openFailure);
-    }
-    Callable<T> call = () -> task.run(store);
+    Callable<T> call = () -> task.run(opened());
     return Futures.future(call, background);
   }
 

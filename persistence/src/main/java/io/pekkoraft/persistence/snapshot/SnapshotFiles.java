@@ -106,15 +106,6 @@ public final class SnapshotFiles implements AutoCloseable {
     return writer;
   }
 
-  /** Returns whether the disk is known to have too little space for a snapshot of this length. */
-  public boolean lacksRoomFor(long length) {
-    try {
-      return storage.usableBytes() - SnapshotTrailer.CHUNK < length;
-    } catch (IOException unknown) {
-      return false;
-    }
-  }
-
   FilePool pool() {
     return pool;
   }

@@ -55,7 +55,12 @@ public final class SnapshotWriter implements Closeable {
         resumeLimit > 0 ? files.storage().open(temporary) : files.storage().create(temporary);
     this.end = new AppendingStream(file);
     this.buffered = new BufferedOutputStream(end, BUFFER);
-    hashExisting(Math.min(resumeLimit, file.size()));
+    try {
+      hashExisting(Math.min(resumeLimit, file.size()));
+    } catch (IOException unreadable) {
+      close(); // deletes the file, so that the next attempt begins anew
+      throw unreadable;
+    }
   }
 
   private void hashExisting(long size) throws IOException {

@@ -1,6 +1,6 @@
 package io.pekkoraft.persistence.wal;
 
-import io.pekkoraft.persistence.file.NoSpaceException;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.format.WalException;
 import io.pekkoraft.persistence.wal.store.WalStore;
@@ -14,8 +14,8 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current store of a directory. Reopening replaces that store. If the disk is too full to
- * open the store, the handle retries until there is room. Thread-safe.
+ * Holds the current store of a directory. Reopening replaces that store. If a transient error, such
+ * as a full disk, keeps the store from opening, the handle retries. Thread-safe.
  */
 public final class WalHandle {
   /** Opens the store. Blocks while the store is verified. */
@@ -35,7 +35,7 @@ public final class WalHandle {
   private volatile Opened opened;
   private boolean isClosed;
 
-  /** Incomplete while the store cannot be opened because its disk is full. */
+  /** Incomplete while the store cannot be opened because of a transient error. */
   private volatile CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.done());
 
   /**
@@ -73,8 +73,8 @@ public final class WalHandle {
   }
 
   /**
-   * Runs the task at once, unless the disk is too full to open the store. In that case the task
-   * waits for free space.
+   * Runs the task at once, or when the transient error that keeps the store from opening has
+   * passed.
    */
   void afterWaitForRoom(Runnable task) {
     var unused = room.thenRun(task);
@@ -128,7 +128,7 @@ public final class WalHandle {
 
   private void awaitRoom() {
     Opened attempt = opened;
-    if (!NoSpaceException.isCauseOf(attempt.failure())) {
+    if (!TransientIoException.isCauseOf(attempt.failure())) {
       room.complete(Done.done());
       return;
     }

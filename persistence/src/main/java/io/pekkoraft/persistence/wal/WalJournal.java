@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.wal;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.persistence.file.TransientRetry;
 import io.pekkoraft.persistence.wal.format.EventRecord;
 import io.pekkoraft.persistence.wal.format.WalException;
 import io.pekkoraft.persistence.wal.store.WalStore;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -20,7 +22,6 @@ import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
 import scala.collection.immutable.Seq;
-import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
@@ -34,10 +35,10 @@ import scala.util.control.NonFatal;
  * highest number fails the whole request, because it indicates a second writer; Pekko then stops
  * the actor. A serialization failure rejects only the affected atomic write.
  *
- * <p>After a storage error, or if the store cannot be opened, requests fail until the actor system
- * restarts or {@link WalStores#reopen} is called. Events that were durable before a storage error
- * can still be replayed. If the store cannot be opened because the disk is full, recoveries wait
- * for free space.
+ * <p>After damage or a failed flush, or if the store cannot be opened, requests fail until the
+ * actor system restarts or {@link WalStores#reopen} is called. Events that were durable before a
+ * storage error can still be replayed. Recoveries wait for the end of a transient error, such as a
+ * full disk.
  *
  * <p>The queue of serialized events is bounded in bytes. Further requests wait unserialized, at
  * most one per actor.
@@ -45,14 +46,17 @@ import scala.util.control.NonFatal;
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
   private final WalHandle handle;
-  private final ExecutionContext background;
+  private final TransientRetry reads;
   private final boolean directReplies;
 
   /** Called by Pekko Persistence with the plug-in's section of the configuration. */
   public WalJournal(Config config) {
     ExtendedActorSystem system = (ExtendedActorSystem) context().system();
     this.serialization = new EventSerialization(system);
-    this.background = system.dispatchers().lookup(config.getString("background-dispatcher"));
+    this.reads =
+        new TransientRetry(
+            system.scheduler(),
+            system.dispatchers().lookup(config.getString("background-dispatcher")));
     this.directReplies =
         config.getBoolean("direct-replies")
             && !config.getBoolean("write-response-global-order")
@@ -224,17 +228,21 @@ public final class WalJournal extends AsyncWriteJournal {
       long max,
       Consumer<PersistentRepr> replayCallback) {
     WalStore store = store();
+    // A further attempt continues after the events that were delivered.
+    AtomicLong next = new AtomicLong(fromSequenceNr);
+    AtomicLong left = new AtomicLong(max);
+    Consumer<EventRecord> deliver =
+        record -> {
+          replayCallback.accept(serialization.fromRecord(record));
+          next.set(record.sequenceNr() + 1);
+          left.decrementAndGet();
+        };
     Callable<@Nullable Void> replay =
         () -> {
-          store.replay(
-              persistenceId,
-              fromSequenceNr,
-              toSequenceNr,
-              max,
-              record -> replayCallback.accept(serialization.fromRecord(record)));
+          store.replay(persistenceId, next.get(), toSequenceNr, left.get(), deliver);
           return null;
         };
-    return Futures.future(replay, background);
+    return reads.run(replay);
   }
 
   private static <T extends @Nullable Object> void complete(

@@ -1,9 +1,11 @@
 package io.pekkoraft.persistence.wal;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.persistence.file.NoSpaceException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
+import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.format.WalException;
 import io.pekkoraft.persistence.wal.recovery.OpeningProgress;
 import io.pekkoraft.persistence.wal.recovery.SetAsideFiles;
@@ -153,7 +155,7 @@ public final class WalStores implements Extension {
     }
   }
 
-  /** Returns whether recoveries are waiting for a log that cannot be opened on a full disk. */
+  /** Returns whether recoveries are waiting for a log that cannot be opened yet. */
   public boolean waitsForRoom() {
     return opened.values().stream().anyMatch(WalHandle::waitsForRoom);
   }
@@ -255,12 +257,16 @@ public final class WalStores implements Extension {
     try {
       return new WalHandle.Opened(
           WalStore.open(settings, provider(settings), executors, progress), null);
+    } catch (UnreadableBlockException block) {
+      LOG.error("Write-ahead log [{}] cannot be opened", settings.directory(), block);
+      return new WalHandle.Opened(null, new WalDamagedException(block));
     } catch (IOException failure) {
-      if (NoSpaceException.isCauseOf(failure)) {
+      if (TransientIoException.isCauseOf(failure)) {
         LOG.warn(
-            "Write-ahead log [{}] cannot be opened, because its disk is full. Free some space; its"
-                + " members then start by themselves",
-            settings.directory());
+            "Write-ahead log [{}] cannot be opened yet: {}. Its members start by themselves when"
+                + " that error has passed",
+            settings.directory(),
+            failure.getMessage());
       } else {
         LOG.error("Write-ahead log [{}] cannot be opened", settings.directory(), failure);
       }

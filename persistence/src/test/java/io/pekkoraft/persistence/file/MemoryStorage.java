@@ -27,6 +27,7 @@ public final class MemoryStorage implements Storage {
   private int flushesUntilFailure = Integer.MAX_VALUE;
   private long space = Long.MAX_VALUE;
   private boolean copyOnWrite;
+  private int opensUntilRefusal = Integer.MAX_VALUE;
   private int readsUntilFailure = Integer.MAX_VALUE;
 
   private static final class Content {
@@ -88,6 +89,21 @@ public final class MemoryStorage implements Storage {
     return space;
   }
 
+  /** Refuses once to open a file or the directory, after {@code count} successes. */
+  public void refuseOpenAfter(int count) {
+    opensUntilRefusal = count;
+  }
+
+  public boolean hasRefusedOpen() {
+    return opensUntilRefusal < 0;
+  }
+
+  private void takeDescriptor() throws IOException {
+    if (opensUntilRefusal-- == 0) {
+      throw new TransientIoException("injected: no file descriptor", null);
+    }
+  }
+
   /** Fails one read after {@code count} successful reads. */
   public void failReadAfter(int count) {
     readsUntilFailure = count;
@@ -132,6 +148,7 @@ public final class MemoryStorage implements Storage {
 
   @Override
   public synchronized StorageFile create(String name) throws IOException {
+    takeDescriptor();
     if (files.containsKey(name)) {
       throw new FileAlreadyExistsException(name);
     }
@@ -142,6 +159,7 @@ public final class MemoryStorage implements Storage {
 
   @Override
   public synchronized StorageFile open(String name) throws IOException {
+    takeDescriptor();
     Content content = files.get(name);
     if (content == null) {
       throw new NoSuchFileException(name);
@@ -183,7 +201,8 @@ public final class MemoryStorage implements Storage {
   }
 
   @Override
-  public synchronized void syncDirectory() {
+  public synchronized void syncDirectory() throws IOException {
+    takeDescriptor();
     durableNames.clear();
     durableNames.putAll(files);
     calls.add("sync");
@@ -214,7 +233,8 @@ public final class MemoryStorage implements Storage {
     @Override
     public int read(long position, byte[] target, int offset, int length) throws IOException {
       if (readsUntilFailure-- == 0) {
-        throw new IOException("injected: read failed");
+        throw new UnreadableBlockException(
+            name, position, new IOException("injected: read failed"));
       }
       int count = (int) Math.max(0, Math.min(length, content.bytes.length - position));
       if (count > 0) {

@@ -4,6 +4,7 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.PowerLost;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
@@ -46,6 +48,7 @@ public final class Disk {
   private int flushesUntilFailure = Integer.MAX_VALUE;
   private int directorySyncsUntilFailure = Integer.MAX_VALUE;
   private long usableBytes = Long.MAX_VALUE;
+  private BooleanSupplier refuses = () -> false;
   private boolean copiesOnWrite;
   private boolean losesUnflushed = true;
   private long failedFlushes;
@@ -85,6 +88,21 @@ public final class Disk {
    */
   public void failDirectorySyncAfter(int more) {
     directorySyncsUntilFailure = more;
+  }
+
+  /**
+   * Makes a call fail with a transient error whenever the supplier says so. Reads and flushes of
+   * open files are exempt, because their errors are not transient.
+   */
+  @InternalApi
+  public void refuseCalls(BooleanSupplier when) {
+    refuses = when;
+  }
+
+  private void refuseIfDue() throws IOException {
+    if (refuses.getAsBoolean()) {
+      throw new TransientIoException("injected: the machine refuses this call", null);
+    }
   }
 
   /** Sets the free space: from now on, all files together can grow by this many bytes. */
@@ -146,6 +164,7 @@ public final class Disk {
    * stays lost.
    */
   public void heal() {
+    refuses = () -> false;
     setLatency(Duration.ZERO, Duration.ZERO);
     powerGoesAt = Long.MAX_VALUE;
     flushesUntilFailure = Integer.MAX_VALUE;
@@ -391,6 +410,7 @@ public final class Disk {
 
   @InternalApi
   public Storage open(String path, MachineBoot boot) throws IOException {
+    refuseIfDue();
     MachineBoot owner = owners.get(path);
     if (owner != null && !owner.isOver()) {
       throw new DirectoryInUseException(path, "this process");
@@ -423,6 +443,11 @@ public final class Disk {
     }
 
     @Override
+    public void access() throws IOException {
+      refuseIfDue();
+    }
+
+    @Override
     public void closed() {
       owners.remove(path, boot);
     }
@@ -432,6 +457,9 @@ public final class Disk {
       throws IOException {
     if (boot.isOver()) {
       throw new PowerLost();
+    }
+    if (call != Call.FLUSH) {
+      refuseIfDue();
     }
     calls++;
     WorldTrace trace = machine.world().trace();

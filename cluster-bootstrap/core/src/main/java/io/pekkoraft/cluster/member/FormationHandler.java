@@ -17,6 +17,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.function.Predicate;
@@ -195,9 +196,32 @@ final class FormationHandler implements FormationListener {
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e); // the start calls user code to get the state machine's version
       LOG.debug("cannot start the group's member", e);
+      if (TransientIoException.isCauseOf(e)) {
+        startLater(proposal, mayFound, e);
+        return;
+      }
       failed(
           e instanceof RuntimeException && e.getMessage() != null ? e.getMessage() : e.toString());
     }
+  }
+
+  private void startLater(Proposal proposal, boolean mayFound, Throwable cause) {
+    waits(
+        "the member of the group '%s' starts when this error has passed: %s"
+            .formatted(group(), cause.getMessage()));
+    Identity member = membership.identity();
+    Runnable again =
+        () -> {
+          if (member.equals(membership.identity())) {
+            formed(proposal, mayFound);
+          }
+        };
+    here.system()
+        .scheduler()
+        .scheduleOnce(
+            TransientIoException.PAUSE,
+            () -> here.mayBlock().execute(again),
+            here.system().executionContext());
   }
 
   private void founded(GroupDirectory directory) {

@@ -5,7 +5,7 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.member.MemberState.Forming;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
-import io.pekkoraft.persistence.file.NoSpaceException;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.store.WalFullException;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class Rejoin {
   /** The limit for consecutive rejoins without a successful admission. */
   private static final int MAX_ATTEMPTS = 3;
 
-  private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(5);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
   private final ProcessContext here;
   private final DataDirectory data;
@@ -174,16 +174,16 @@ final class Rejoin {
                     if (failure == null) {
                       membership.replaceDirectory(prepared);
                       lifecycle.formAgain(rejoining, membership.formationSettings());
-                    } else if (isDiskFull(failure)) {
-                      prepareLater(rejoining, reason);
+                    } else if (isTransient(failure)) {
+                      prepareLater(rejoining, reason, failure);
                     } else {
                       lifecycle.fail(reason + "; and the log cannot be used: " + failure);
                     }
                   });
     } catch (IOException | RuntimeException failed) {
       done.complete(Done.done());
-      if (isDiskFull(failed)) {
-        prepareLater(rejoining, reason);
+      if (isTransient(failed)) {
+        prepareLater(rejoining, reason, failed);
       } else {
         String why = failed instanceof IOException ? failed.toString() : failed.getMessage();
         lifecycle.fail(reason + "; and it cannot come back by itself: " + why);
@@ -191,15 +191,16 @@ final class Rejoin {
     }
   }
 
-  private static boolean isDiskFull(Throwable failure) {
-    return NoSpaceException.isCauseOf(failure) || failure.getCause() instanceof WalFullException;
+  private static boolean isTransient(Throwable failure) {
+    return TransientIoException.isCauseOf(failure)
+        || failure.getCause() instanceof WalFullException;
   }
 
-  private void prepareLater(Rejoining rejoining, String reason) {
+  private void prepareLater(Rejoining rejoining, String reason, Throwable cause) {
     Rejoining waiting =
         new Rejoining(
-            "the disk of %s is full. Free some space; this member then comes back by itself"
-                .formatted(data.path()));
+            "%s cannot be written: %s. This member comes back by itself when that error has passed"
+                .formatted(data.path(), cause.getMessage()));
     Runnable again =
         () ->
             lifecycle.endRun(
@@ -211,7 +212,7 @@ final class Rejoin {
         () ->
             here.system()
                 .scheduler()
-                .scheduleOnce(WAIT_FOR_ROOM, again, here.system().executionContext());
+                .scheduleOnce(RETRY_AFTER, again, here.system().executionContext());
     if (lifecycle.endRun(MemberLifecycle.is(rejoining), waiting, Runnable::run, pause)) {
       lifecycle.log(Level.WARN, membership.identity().group() + ": " + waiting.reason());
     }

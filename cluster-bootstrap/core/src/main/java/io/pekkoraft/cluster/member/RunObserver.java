@@ -11,6 +11,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.IdentityRule;
@@ -149,7 +150,7 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
-    if (cause != null) {
+    if (cause != null && !TransientIoException.isCauseOf(cause)) {
       lifecycle.report(OperatorException.stoppedApplying(why.toString()));
     }
   }

@@ -75,6 +75,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private final @Nullable AwaitedGroups awaited;
 
   private volatile @Nullable GroupRoute route;
+  private volatile @Nullable VoterReporter reporter;
   private volatile @Nullable Hosted hosted;
 
   /**
@@ -305,7 +306,16 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private void startPeriodicTasks() {
     DiskSpace disk = Objects.requireNonNull(groups.diskSpace());
     new StoreCommits(here, disk, this::hosted).start(settings.commitEvery());
-    new VoterReporter(here, disk, this::hosted).start();
+    VoterReporter started = new VoterReporter(here, disk, this::hosted);
+    reporter = started;
+    started.start();
+  }
+
+  private void stored(int bytes) {
+    VoterReporter present = reporter;
+    if (present != null) {
+      present.stored(bytes);
+    }
   }
 
   private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {
@@ -316,7 +326,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     closeStore();
     DataDirectory data = Objects.requireNonNull(groups.data());
     MemberStore store =
-        new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
+        new MemberStore(
+            () -> open(data.store(name())), () -> setAside(data.store(name())), this::stored);
     data.beforeReplacing(name(), store::release);
     GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
     JournalMachine machine =

@@ -6,11 +6,13 @@ import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreDamagedException;
 import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.persistence.file.StateFile;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +37,13 @@ final class MemberStore implements OrderedStore {
 
   private final Opener opener;
   private final Mover mover;
+  private final IntConsumer onBytesStored;
   private volatile @Nullable IOException damageAtOpen;
   private volatile @Nullable OrderedStore store;
   private boolean isClosed;
 
-  MemberStore(Opener opener, Mover mover) {
+  MemberStore(Opener opener, Mover mover, IntConsumer onBytesStored) {
+    this.onBytesStored = onBytesStored;
     this.mover = mover;
     this.opener = opener;
   }
@@ -84,7 +88,7 @@ final class MemberStore implements OrderedStore {
   public byte @Nullable [] rollback() throws IOException {
     try {
       return open().rollback();
-    } catch (StoreDamagedException e) {
+    } catch (StoreDamagedException | UnreadableBlockException e) {
       damageAtOpen = e;
       throw e;
     }
@@ -178,6 +182,7 @@ final class MemberStore implements OrderedStore {
   @Override
   public void put(byte[] key, byte[] value) {
     opened().put(key, value);
+    onBytesStored.accept(key.length + value.length);
   }
 
   @Override

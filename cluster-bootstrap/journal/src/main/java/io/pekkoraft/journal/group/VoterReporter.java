@@ -44,12 +44,23 @@ final class VoterReporter {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /**
+   * A log that cannot get its next segment still has room for about an eighth of one. The report of
+   * the low disk must fit into that, or the log is full for recoveries and deletions too.
+   */
+  private static final int CHECKS_PER_SEGMENT = 32;
+
   private final ProcessContext here;
   private final DiskSpace disk;
   private final Supplier<@Nullable LocalMember> hosted;
   private final TimeAndChance time;
   private final ClientScheduler scheduler;
   private volatile @Nullable Report confirmed;
+  private final long checkAfterBytes;
+
+  // Used only by the thread that runs the state machine.
+  private long uncheckedBytes;
+  private boolean wasLow;
 
   VoterReporter(ProcessContext here, DiskSpace disk, Supplier<@Nullable LocalMember> hosted) {
     this.here = here;
@@ -57,6 +68,30 @@ final class VoterReporter {
     this.hosted = hosted;
     this.time = TimeAndChance.of(here.system());
     this.scheduler = ClientScheduler.of(here.system());
+    this.checkAfterBytes =
+        here.system().settings().config().getBytes("pekko-raft.persistence.journal.segment-size")
+            / CHECKS_PER_SEGMENT;
+  }
+
+  /** Counts stored bytes, because a burst can use up the room between two timed checks. */
+  void stored(int bytes) {
+    uncheckedBytes += bytes;
+    if (uncheckedBytes < checkAfterBytes) {
+      return;
+    }
+    uncheckedBytes = 0;
+    boolean isLow = disk.isLow();
+    if (isLow && !wasLow) {
+      here.mayBlock().execute(this::checkOnce);
+    }
+    wasLow = isLow;
+  }
+
+  private void checkOnce() {
+    LocalMember member = hosted.get();
+    if (member != null) {
+      var unused = check(member);
+    }
   }
 
   /** Starts reporting, which continues until the actor system terminates. */

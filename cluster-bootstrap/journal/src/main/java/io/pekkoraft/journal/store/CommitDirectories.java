@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -175,7 +176,7 @@ final class CommitDirectories {
     Path file = directoryOf(number).resolve(RECORD);
     String name = root.relativize(file).toString();
     try {
-      return ChecksummedFile.decode(Files.readAllBytes(file), root, name);
+      return ChecksummedFile.decode(read(file), root, name);
     } catch (NoSuchFileException e) {
       throw StoreErrors.damaged(root, name + " is missing", e);
     }
@@ -185,13 +186,23 @@ final class CommitDirectories {
    * Returns a file's name, size and checksum. Table files get no checksum: they have their own, and
    * are too large to read at each commit.
    */
-  private static String describe(Path file) throws IOException {
+  private String describe(Path file) throws IOException {
     String nameAndSize = nameOf(file) + " " + Files.size(file);
     if (isTable(file)) {
       return nameAndSize;
     }
-    byte[] bytes = Files.readAllBytes(file);
+    byte[] bytes = read(file);
     return "%s %08x".formatted(nameAndSize, ChecksummedFile.checksum(bytes, bytes.length));
+  }
+
+  private byte[] read(Path file) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (FileSystemException notOpened) {
+      throw notOpened;
+    } catch (IOException e) {
+      throw StoreErrors.damaged(root, root.relativize(file) + " cannot be read", e);
+    }
   }
 
   /** Returns 0 if there is no commit. */

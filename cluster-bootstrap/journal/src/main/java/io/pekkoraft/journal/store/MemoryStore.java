@@ -2,6 +2,7 @@ package io.pekkoraft.journal.store;
 
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.persistence.file.FallibleStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
@@ -66,7 +67,7 @@ public final class MemoryStore implements OrderedStore {
 
   @Override
   public synchronized byte @Nullable [] get(byte[] key) {
-    requireOpen();
+    access();
     return entries.get(key);
   }
 
@@ -101,7 +102,7 @@ public final class MemoryStore implements OrderedStore {
 
   @Override
   public synchronized StoreView capture() {
-    requireOpen();
+    access();
     readers++;
     return new View(entries, generation);
   }
@@ -232,12 +233,23 @@ public final class MemoryStore implements OrderedStore {
   }
 
   private NavigableMap<byte[], byte[]> writable() {
-    requireOpen();
+    access();
     if (readers > 0) {
       entries = new TreeMap<>(entries);
       readers = 0;
     }
     return entries;
+  }
+
+  private void access() {
+    requireOpen();
+    if (storage instanceof FallibleStorage simulated) {
+      try {
+        simulated.access();
+      } catch (IOException e) {
+        throw new StoreException(e);
+      }
+    }
   }
 
   private void requireOpen() {
@@ -292,6 +304,7 @@ public final class MemoryStore implements OrderedStore {
         if (released || capturedGeneration != generation) {
           throw StoreErrors.closed(storage.describe());
         }
+        access();
       }
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
@@ -35,6 +36,12 @@ import org.rocksdb.WriteOptions;
  * without the lock, so a slow one does not delay closing. Failures are {@link StoreException}s.
  */
 final class RocksDatabase implements AutoCloseable {
+  /**
+   * RocksDB has no code for an unreadable block, but names the call in words of its own, which are
+   * never translated.
+   */
+  private static final Pattern FAILED_READ = Pattern.compile("While (pread|reading file)");
+
   private final RocksDB rocks;
   private final Path store;
   private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
@@ -298,7 +305,8 @@ final class RocksDatabase implements AutoCloseable {
 
   private static IOException explain(RocksDBException e, Path store) {
     Status status = e.getStatus();
-    if (status != null && status.getCode() == Status.Code.Corruption) {
+    if ((status != null && status.getCode() == Status.Code.Corruption)
+        || FAILED_READ.matcher(String.valueOf(e.getMessage())).find()) {
       return StoreErrors.damaged(store, String.valueOf(e.getMessage()), e);
     }
     return status != null && status.getSubCode() == Status.SubCode.NoSpace

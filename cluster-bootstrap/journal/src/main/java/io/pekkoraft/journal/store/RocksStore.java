@@ -2,10 +2,10 @@ package io.pekkoraft.journal.store;
 
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
-import io.pekkoraft.machine.DiskFullException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.TransientIoException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -312,7 +312,7 @@ public final class RocksStore implements OrderedStore {
         }
         return;
       } catch (StoreException e) {
-        if (currentDatabase() == database || DiskFullException.isCauseOf(e)) {
+        if (currentDatabase() == database || TransientIoException.isCauseOf(e)) {
           throw e;
         }
         // A rollback or a restore has replaced the working database, so begin again.
@@ -361,7 +361,11 @@ public final class RocksStore implements OrderedStore {
   }
 
   private RocksDatabase openLastCommit() throws IOException {
-    commits.settle();
+    try {
+      commits.settle();
+    } catch (IOException e) {
+      throw StoreErrors.failed(directory, e);
+    }
     commits.copyLastTo(directory.resolve(WORK));
     return RocksDatabase.open(options, directory.resolve(WORK), directory);
   }

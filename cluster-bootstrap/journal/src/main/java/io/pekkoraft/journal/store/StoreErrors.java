@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.store;
 
-import io.pekkoraft.machine.DiskFullException;
+import io.pekkoraft.persistence.file.TransientIoException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,19 +20,22 @@ final class StoreErrors {
   }
 
   static IOException full(Path directory, Throwable cause) {
-    return new DiskFullException(
+    return new TransientIoException(
         ("The journal's store in %s cannot write, because its disk is full. Free some space or"
                 + " enlarge the disk. The last commit is intact.")
             .formatted(directory),
         cause);
   }
 
-  /** Wraps an unspecific failure. It is reported as a full disk if almost no space is left. */
+  /**
+   * Wraps any failure that is no damage. A rollback to the last commit undoes it, even a failed
+   * flush. It is reported as a full disk if almost no space is left.
+   */
   static IOException failed(Path directory, Throwable cause) {
     boolean isFull = Files.isDirectory(directory) && directory.toFile().getUsableSpace() < 1 << 20;
     return isFull
         ? full(directory, cause)
-        : new IOException(
+        : new TransientIoException(
             "The journal's store in %s failed: %s".formatted(directory, cause), cause);
   }
 

@@ -73,6 +73,33 @@ class FullJournalTest {
   }
 
   @Test
+  void recoveries_and_deletions_go_on_after_the_disks_have_filled_suddenly() {
+    String reserve = "pekko-raft.persistence.journal.free-space-reserve = 256 KiB";
+    try (SimulatedEntities filled = SimulatedEntities.start(KIT.config(reserve))) {
+      ApplicationCluster nodes = filled.cluster();
+      JournalVersions.awaitSecond(nodes);
+      filled.await(filled.diary("a", "1").append("x"));
+      ClassicEntity classic = nodes.on("b", ClassicEntity::new);
+      classic.run(actor -> actor.write("x".repeat(50_000)));
+      classic.expect(nodes, "recovered", "stored 1");
+
+      nodes.names().forEach(node -> nodes.machine(node).disk().setUsable(1 << 20));
+      for (int i = 0; i < 300; i++) {
+        var unused = filled.diary("a", "burst" + i).append("x".repeat(4_000));
+        nodes.elapse(Duration.ofMillis(1));
+        if (JournalGroup.of(nodes.system("a")).clients().all().get(0).failures(Reason.FULL) > 0) {
+          break;
+        }
+      }
+      nodes.elapse(Duration.ofSeconds(10));
+
+      assertThat(filled.await(filled.diary("c", "1").read())).isEqualTo("x");
+      classic.run(actor -> actor.deleteMessages(1));
+      classic.expect(nodes, "deleted");
+    }
+  }
+
+  @Test
   void low_space_on_one_member_stops_writes_only_when_another_member_is_down() {
     JournalVersions.awaitSecond(cluster);
     leaveLittleRoom("b");

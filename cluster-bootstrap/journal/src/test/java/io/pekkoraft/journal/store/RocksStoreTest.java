@@ -16,6 +16,7 @@ import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.TransientIoException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -60,6 +61,33 @@ class RocksStoreTest {
   @AfterEach
   void close() {
     store.close();
+  }
+
+  /** A directory can be opened like a file, but each read of it fails. */
+  @Test
+  void an_unreadable_file_is_damage_and_another_error_is_transient(@TempDir Path other)
+      throws IOException {
+    Files.createDirectory(other.resolve("CURRENT"));
+    Path belowFile = Files.createFile(other.resolve("file")).resolve("database");
+    try (RocksOptions options = new RocksOptions(other, SMALL)) {
+      assertThatThrownBy(() -> RocksDatabase.open(options, other, other))
+          .isInstanceOf(StoreDamagedException.class);
+      assertThatThrownBy(() -> RocksDatabase.open(options, belowFile, other))
+          .isInstanceOf(TransientIoException.class);
+    }
+  }
+
+  @Test
+  void a_rollback_ends_an_error_that_rocksdb_has_kept() throws IOException {
+    store.put(KEY, KEY);
+    Files.move(directory.resolve("work"), directory.resolve("away"));
+    assertThatThrownBy(() -> store.commit(PLACE)).matches(TransientIoException::isCauseOf);
+    Files.move(directory.resolve("away"), directory.resolve("work"));
+
+    assertThat(store.rollback()).isNull();
+    store.put(KEY, KEY);
+    store.commit(PLACE);
+    assertThat(store.rollback()).isEqualTo(PLACE);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.pekkoraft.persistence.wal.format;
 
+import io.pekkoraft.persistence.file.UnreadableBlockException;
+
 /**
  * Thrown if flushed data is corrupt or missing. Unlike a torn write, such damage may affect
  * acknowledged events, so it is never repaired by truncating the log.
@@ -25,6 +27,10 @@ public final class WalDamagedException extends WalException {
     this.file = file;
     this.offset = offset;
     this.reason = reason;
+  }
+
+  public WalDamagedException(UnreadableBlockException block) {
+    this(block.file(), block.offset(), "the disk cannot read it: " + block.getCause());
   }
 
   /** Returns the name of the damaged or missing file. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.wal.store;
 
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.index.WalIndex;
 import java.io.IOException;
@@ -215,13 +216,19 @@ final class Housekeeping {
   private void delete(long segment) {
     String name = SegmentFormat.fileName(segment);
     try {
-      if (toKeep.contains(segment)) {
+      if (!storage.list().contains(name)) {
+        storage.syncDirectory(); // an earlier attempt has failed at this step
+      } else if (toKeep.contains(segment)) {
         storage.rename(name, name + SegmentFormat.DAMAGED_SUFFIX);
         storage.syncDirectory();
       } else {
         supply.reclaim(segment);
       }
     } catch (IOException failed) {
+      if (TransientIoException.isCauseOf(failed)) {
+        writer.executors().timer().after(RETRY_DELAY, () -> deleteSegment(segment));
+        return;
+      }
       LOG.warn(
           "Write-ahead log [{}]: segment [{}] is no longer needed, but cannot be deleted"
               + " now. It will be deleted when the store is opened again",

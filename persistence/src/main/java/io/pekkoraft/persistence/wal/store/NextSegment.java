@@ -119,6 +119,9 @@ final class NextSegment {
       writer.fail(failed);
       return;
     }
+    if (failed instanceof SegmentFiles.NameNotFlushedException) {
+      size = 0; // the new file has replaced any prepared one, and a power loss could undo that
+    }
     // If only the larger segment failed, the previously prepared one is still usable.
     largest = size > 0;
     if (size == 0) {

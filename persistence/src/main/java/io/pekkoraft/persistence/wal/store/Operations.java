@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.BatchBuilder;
 import io.pekkoraft.persistence.wal.format.EventRecord;
 import io.pekkoraft.persistence.wal.format.FileWindow;
@@ -292,6 +293,8 @@ final class Operations {
         for (WalIndex.LiveEvent event : events) {
           offsets.add(batch.index().isLive(event) ? copy(event, window, batch.builder()) : -1);
         }
+      } catch (IOException failed) {
+        throw TransientIoException.isCauseOf(failed) ? new NotWrittenException(failed) : failed;
       }
     }
 

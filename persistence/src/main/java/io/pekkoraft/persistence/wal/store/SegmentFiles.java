@@ -2,9 +2,11 @@ package io.pekkoraft.persistence.wal.store;
 
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.SectorStamps;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +112,8 @@ public final class SegmentFiles {
     storage.rename(temporary, name);
     try {
       storage.syncDirectory();
+    } catch (FileSystemException | TransientIoException notOpened) {
+      throw new NameNotFlushedException(notOpened);
     } catch (IOException failed) {
       throw new FlushFailedException(failed);
     }
@@ -120,6 +124,15 @@ public final class SegmentFiles {
       file.flush();
     } catch (IOException failed) {
       throw new FlushFailedException(failed);
+    }
+  }
+
+  /** Thrown if a segment has its name, but the directory could not be opened to flush it. */
+  static final class NameNotFlushedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NameNotFlushedException(IOException cause) {
+      super(cause.getMessage(), cause);
     }
   }
 

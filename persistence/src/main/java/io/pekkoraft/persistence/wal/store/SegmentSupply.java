@@ -54,7 +54,12 @@ final class SegmentSupply {
    * @param stamps the stamps of the file's content, or null if unknown
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  private record Spare(long segment, String file, byte @Nullable [] stamps) {}
+  private record Spare(long segment, String file, byte @Nullable [] stamps) {
+    /** Returns a spare that only waits for its deletion. */
+    static Spare unusable(String file) {
+      return new Spare(0, file, null);
+    }
+  }
 
   SegmentSupply(WalSettings settings, Storage storage) {
     this.settings = settings;
@@ -83,7 +88,12 @@ final class SegmentSupply {
     String kept = name + SegmentFormat.TEMPORARY_SUFFIX;
     storage.rename(name, kept);
     // Flush the rename before reusing the file, or recovery could mistake it for the old segment.
-    storage.syncDirectory();
+    try {
+      storage.syncDirectory();
+    } catch (IOException failed) {
+      spares.add(Spare.unusable(kept));
+      throw failed;
+    }
     spares.add(new Spare(segment, kept, known));
   }
 
@@ -144,7 +154,12 @@ final class SegmentSupply {
           && recycle(spare, store, segment, size)) {
         return true;
       }
-      storage.deleteGradually(spare.file());
+      try {
+        storage.deleteGradually(spare.file());
+      } catch (IOException failed) {
+        spares.addFirst(Spare.unusable(spare.file()));
+        throw failed;
+      }
     }
     return false;
   }

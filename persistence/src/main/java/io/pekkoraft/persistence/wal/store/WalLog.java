@@ -2,6 +2,7 @@ package io.pekkoraft.persistence.wal.store;
 
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.BatchBuilder;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.LogEnd;
@@ -146,11 +147,17 @@ final class WalLog implements AutoCloseable {
    * @return the stamps of the sealed segment, or null if they are unknown
    */
   byte @Nullable [] seal() throws IOException {
-    control.reset();
-    append(control, BatchHeader.SEAL);
+    StorageFile next = openNext(); // first, because a seal cannot be taken back
+    try {
+      control.reset();
+      append(control, BatchHeader.SEAL);
+    } catch (IOException failed) {
+      next.close();
+      throw failed;
+    }
     byte[] sealed = stamps.present();
     StorageFile before = file;
-    file = storage.open(SegmentFormat.fileName(segment + 1));
+    file = next;
     before.close();
     segment++;
     size = file.size();
@@ -160,6 +167,14 @@ final class WalLog implements AutoCloseable {
     offset = stamps.firstBatch();
     opened = false;
     return sealed;
+  }
+
+  private StorageFile openNext() throws IOException {
+    try {
+      return storage.open(SegmentFormat.fileName(segment + 1));
+    } catch (IOException failed) {
+      throw TransientIoException.isCauseOf(failed) ? new NotWrittenException(failed) : failed;
+    }
   }
 
   /** Writes the opening batch of the current segment, unless it is already written. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.EventRecord;
 import io.pekkoraft.persistence.wal.format.FileWindow;
@@ -33,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write-ahead log of one directory, independent of Pekko. Thread-safe. After the first storage
- * error, all writes fail with {@link WalFailedException}, but durable events remain readable.
+ * The write-ahead log of one directory, independent of Pekko. Thread-safe. After damage or a failed
+ * flush, all writes fail with {@link WalFailedException}, but durable events remain readable.
  */
 public final class WalStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
@@ -276,7 +277,9 @@ public final class WalStore implements AutoCloseable {
         if (writer.isClosed()) {
           throw writer.closedException(); // the file was closed during the read
         }
-        writer.fail(failed);
+        if (!TransientIoException.isCauseOf(failed)) {
+          writer.fail(failed);
+        }
         throw failed;
       }
     }

@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.wal.store;
 
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.format.WalException;
@@ -142,10 +143,10 @@ final class WalWriter {
       drain(ended);
       return;
     }
-    if (batch.isEmpty()) {
-      compose();
-    }
     try {
+      if (batch.isEmpty()) {
+        compose();
+      }
       waitingForSegment =
           !batch.builder().isEmpty() && !makeRoom(batch.builder().length(), batch.reserved());
       if (waitingForSegment) {
@@ -290,7 +291,9 @@ final class WalWriter {
     if (!refusing) {
       refusing = true;
       LOG.warn(
-          "Write-ahead log [{}] refuses writes until there is space", storage.describe(), cause);
+          "Write-ahead log [{}] refuses writes until its disk takes them",
+          storage.describe(),
+          cause);
     }
     boolean all = !batch.isRefusedWhenFull();
     List<WalOperation> operations = List.copyOf(batch.operations());
@@ -362,7 +365,9 @@ final class WalWriter {
   }
 
   /** Fails the store: all pending and future operations fail until it is reopened. */
-  void fail(Throwable cause) {
+  void fail(Throwable thrown) {
+    Throwable cause =
+        thrown instanceof UnreadableBlockException block ? new WalDamagedException(block) : thrown;
     lock.lock();
     try {
       WalFailedException latched = failure;

@@ -264,11 +264,13 @@ class WalStoreTest {
   }
 
   @Test
-  void a_failed_read_fails_the_store_permanently() {
+  void an_unreadable_block_counts_as_damage() {
     log.write("a", 1, "x");
     log.storage.failReadAfter(0);
     assertThatThrownBy(() -> log.replay("a")).hasMessageContaining("injected");
-    assertThat(log.write("a", 2, "y").failure()).isInstanceOf(WalFailedException.class);
+    assertThat(log.write("a", 2, "y").failure())
+        .isInstanceOf(WalFailedException.class)
+        .hasCauseInstanceOf(WalDamagedException.class);
   }
 
   /** Returns an open store in which the only event of id "a" has just been corrupted. */

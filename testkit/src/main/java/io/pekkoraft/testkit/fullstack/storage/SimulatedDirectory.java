@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack.storage;
 
+import io.pekkoraft.persistence.file.FallibleStorage;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.testkit.disk.DiskModel;
@@ -40,6 +41,9 @@ public final class SimulatedDirectory {
      * @param change the effect of the call, which the guard may apply or omit
      */
     void call(Call call, String file, Change change) throws IOException;
+
+    /** Called before a call that changes nothing, such as opening a file. */
+    default void access() throws IOException {}
 
     default long usableBytes() {
       return Long.MAX_VALUE;
@@ -170,7 +174,7 @@ public final class SimulatedDirectory {
     return new Handle(path, guard);
   }
 
-  private final class Handle implements Storage {
+  private final class Handle implements FallibleStorage {
     private final String path;
     private final Guard guard;
 
@@ -180,7 +184,13 @@ public final class SimulatedDirectory {
     }
 
     @Override
-    public List<String> list() {
+    public void access() throws IOException {
+      guard.access();
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+      access();
       return List.copyOf(files.keySet());
     }
 
@@ -210,6 +220,7 @@ public final class SimulatedDirectory {
 
     @Override
     public StorageFile open(String name) throws IOException {
+      access();
       return new OpenFile(name, existing(name), guard);
     }
 

@@ -1,0 +1,27 @@
+package io.pekkoraft.persistence.file;
+
+import java.io.IOException;
+import org.apache.pekko.annotation.InternalApi;
+
+/** A read of an open file has failed. This counts as damage, like a wrong checksum. */
+@InternalApi
+public final class UnreadableBlockException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  private final String file;
+  private final long offset;
+
+  UnreadableBlockException(String file, long offset, IOException cause) {
+    super("[" + file + "] cannot be read at offset " + offset + ": " + cause.getMessage(), cause);
+    this.file = file;
+    this.offset = offset;
+  }
+
+  public String file() {
+    return file;
+  }
+
+  public long offset() {
+    return offset;
+  }
+}
