@@ -144,7 +144,13 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   private RaftRequestException failure(Class<?> type, Outcome why) {
-    return new RaftRequestException(type.getSimpleName() + " to '" + name + "'", why);
+    return failure(type, name, why);
+  }
+
+  /** An anonymous class, such as that of a Scala enum case, has no simple name. */
+  static RaftRequestException failure(Class<?> type, String name, Outcome why) {
+    String request = type.isAnonymousClass() ? type.getName() : type.getSimpleName();
+    return new RaftRequestException(request + " to '" + name + "'", why);
   }
 
   @Override

@@ -183,7 +183,7 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
   }
 
   private RaftRequestException failure(ReplicatedRef<S> ref, Outcome why) {
-    return new RaftRequestException(type.getSimpleName() + " to '" + ref.name() + "'", why);
+    return ReplicatedHandle.failure(type, ref.name(), why);
   }
 
   /** Names only the class of the command or query, because dead letters are logged. */

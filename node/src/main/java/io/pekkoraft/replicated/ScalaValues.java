@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import scala.Product;
 import scala.collection.Map;
 import scala.collection.Seq;
 import scala.collection.Set;
@@ -7,13 +8,24 @@ import scala.collection.SortedOps;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Adapts Scala's collections for {@link CopyComparison}. Their own {@code equals} is too lenient:
- * it treats a {@code Long} and an {@code Integer} as equal, although a handler that unboxes the
- * wrong one fails.
+ * Helps to compare Scala's values with their copies. The {@code equals} of its collections is too
+ * lenient: it treats a {@code Long} and an {@code Integer} as equal, although a handler that
+ * unboxes the wrong one fails.
  */
 final class ScalaValues {
 
   private ScalaValues() {}
+
+  /**
+   * Returns whether the value is a Scala 3 enum case without fields, which is a product of an
+   * anonymous class. A pattern matches only the original instance, but a serializer may create
+   * another.
+   */
+  static boolean isSingletonCase(Object value) {
+    return value instanceof Product product
+        && product.productArity() == 0
+        && value.getClass().isAnonymousClass();
+  }
 
   static boolean isCollection(Object value) {
     return value instanceof Map || value instanceof Set || value instanceof Seq;

@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
+import java.io.InvalidObjectException;
 import java.io.NotSerializableException;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
+import scala.Product;
 
 /** Writes and reads values with Pekko Serialization, and says what to do if that fails. */
 final class SerializedValues {
@@ -79,12 +81,19 @@ final class SerializedValues {
       if (!isUsable.test(copy)) {
         throw new ClassCastException("it comes back as a " + copy.getClass().getName());
       }
+      if (ScalaValues.isSingletonCase(value) && !value.equals(copy)) {
+        throw new InvalidObjectException(value + " comes back as another instance");
+      }
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
+      String remedy =
+          value instanceof Product
+              ? "use a top-level case class or case object, avoid Scala's enums"
+              : "make it a record or give it a @JsonCreator";
       throw new UnserializableException(
-          ("%s %s can be serialized, but not read back. With Jackson, make it a record or give it a"
-                  + " @JsonCreator, and use strings as the keys of maps. The serializer says: %s")
-              .formatted(role, value.getClass().getName(), e),
+          ("%s %s can be serialized, but not read back. With Jackson, %s, and use strings as the"
+                  + " keys of maps. The serializer says: %s")
+              .formatted(role, value.getClass().getName(), remedy, e),
           e);
     }
     return bytes;
