@@ -63,15 +63,15 @@
     <pekko.http.version>1.3.0</pekko.http.version>
     <!-- What Pekko itself uses; named here because its parts ask for older ones too. -->
     <scala.version>2.13.18</scala.version>
-    <typesafe.config.version>1.4.9</typesafe.config.version>
+    <typesafe.config.version>1.4.10</typesafe.config.version>
     <netty.version>4.1.141.Final</netty.version>
-    <jackson.version>2.21.6</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <kryo.version>5.6.2</kryo.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <micrometer.version>1.17.3</micrometer.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.13.4</junit.version>
@@ -91,7 +91,7 @@
     <!-- Must equal the version that Micrometer depends on. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-    <postgresql.version>42.7.8</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <jmh.version>1.37</jmh.version>
     <rocksdb.version>11.8.1</rocksdb.version>
 

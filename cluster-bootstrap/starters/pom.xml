@@ -58,7 +58,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <pekko.version>1.7.0</pekko.version>
     <netty.version>4.1.141.Final</netty.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <pekko.http.version>1.3.0</pekko.http.version>
     <micrometer.version>1.17.3</micrometer.version>
     <logback.version>1.5.38</logback.version>

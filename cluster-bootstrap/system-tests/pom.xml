@@ -27,6 +27,19 @@
   </properties>
 
   <!-- This module is not published. Its dependencies have the default scope, so that the benchmarks get them too. -->
+  <dependencyManagement>
+    <dependencies>
+      <!-- Not in the parent, because applications import that as a BOM and choose their own Jackson. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>

@@ -27,6 +27,19 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Pekko brings older versions of these two. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.21.9</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe</groupId>
+        <artifactId>config</artifactId>
+        <version>1.4.10</version>
+      </dependency>
       <!-- Cluster Bootstrap brings these. All modules of Pekko HTTP must have one version. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -63,6 +76,18 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_2.13</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The successor of org.lz4:lz4-java has its security fixes. Pekko 1.7.0 brings it by itself. -->
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <version>1.11.4</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
