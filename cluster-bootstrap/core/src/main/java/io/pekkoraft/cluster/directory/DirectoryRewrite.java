@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.directory;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.Storage;
@@ -102,6 +103,9 @@ public final class DirectoryRewrite {
   /** Writes the new directory at a temporary path, and then moves it into place. Blocks. */
   public void replace(Writing writing) throws IOException {
     Path unfinished = isVolume ? directory.resolve(VolumeSwap.NEW) : beside(UNFINISHED);
+    if (isUnfinished(unfinished)) {
+      discard(unfinished);
+    }
     if (!isEmpty(unfinished)) {
       throw leftOver(unfinished);
     }
@@ -117,6 +121,28 @@ public final class DirectoryRewrite {
     }
     Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
     DirectoryStorage.sync(Objects.requireNonNull(directory.getParent()));
+  }
+
+  /**
+   * Empties the directory of an interrupted attempt. The mark goes last, so this can be repeated.
+   */
+  private static void discard(Path unfinished) throws IOException {
+    try (DirectoryStorage locked = DirectoryStorage.openExistingForRepair(unfinished);
+        Stream<Path> files = Files.list(unfinished)) {
+      if (!isUnfinished(unfinished)) {
+        return; // a concurrent attempt has just finished
+      }
+      for (Path file : files.toList()) {
+        if (!file.endsWith(MARK) && !LocalDirectory.mayPrecedeIdentity(file)) {
+          DirectoryTree.deleteLocal(file);
+        }
+      }
+      locked.syncDirectory();
+      locked.delete(MARK);
+    } catch (DirectoryInUseException used) {
+      throw OperatorException.refused(
+          "another recover or restore is writing " + unfinished + ": wait until it has ended");
+    }
   }
 
   /**

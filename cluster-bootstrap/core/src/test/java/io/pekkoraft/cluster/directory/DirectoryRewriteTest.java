@@ -120,6 +120,30 @@ class DirectoryRewriteTest {
         .hasMessageNotContaining("delete");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_interrupted_replacement_can_be_repeated_but_a_running_one_is_left_alone(boolean isVolume)
+      throws IOException {
+    writeWith(target, "old");
+    DirectoryRewrite rewrite = new DirectoryRewrite(target, isVolume);
+    DirectoryRewrite.Content interrupted =
+        (data, log) -> {
+          Files.createFile(data.path().resolve("half"));
+          assertThatThrownBy(() -> rewrite.replace(into -> {})).hasMessageContaining("wait until");
+          throw new IOException("interrupted");
+        };
+    assertThatThrownBy(
+            () ->
+                rewrite.replace(
+                    into ->
+                        DirectoryRewrite.write(into, "shop", NodeId.of("a"), () -> 1, interrupted)))
+        .isInstanceOf(IOException.class);
+
+    rewrite.replace(into -> writeWith(into, "new"));
+
+    assertThat(names(target)).contains("new").doesNotContain("old", "half", "UNFINISHED");
+  }
+
   private static void writeWith(Path into, String name) throws IOException {
     DirectoryRewrite.write(
         into, "shop", NodeId.of("a"), () -> 1, (data, log) -> Files.createFile(into.resolve(name)));
