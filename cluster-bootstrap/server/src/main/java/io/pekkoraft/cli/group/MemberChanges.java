@@ -3,6 +3,7 @@ package io.pekkoraft.cli.group;
 import io.pekkoraft.cli.admin.ApplicationGroups;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Membership;
 import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.StorageNodes;
@@ -11,6 +12,7 @@ import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.observe.GroupNames;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -246,7 +248,31 @@ public final class MemberChanges {
         storage.get().awaitSuccessor(old, next, deadline);
         storage.get().vacate(old, deadline, console::progress);
       }
+      warnOfFewerVoters(console, concerned);
       return change.remove(old);
+    }
+
+    /**
+     * Warns if NEW seems to be a mistyped, older member. That cannot be refused, because a new node
+     * also votes before this command if it has joined by itself.
+     */
+    private void warnOfFewerVoters(Console console, Map<String, Group> groups) {
+      ProcessGroups.inEach(groups, (name, group) -> remainingVoters(group)).values().stream()
+          .filter(voters -> !voters.isEmpty() && voters.size() % 2 == 0)
+          .findFirst()
+          .ifPresent(
+              voters ->
+                  console.note(
+                      "warning: %d voters remain, %s, of which %d may fail. If you meant another node than %s, add it with raft add"
+                          .formatted(voters.size(), voters, (voters.size() - 1) / 2, next)));
+    }
+
+    private List<String> remainingVoters(Group group) {
+      return group.survey().members().stream()
+          .flatMap(members -> members.members().stream())
+          .filter(member -> member.part() != Membership.Part.LEARNS && !member.id().equals(old))
+          .map(Membership.Entry::id)
+          .toList();
     }
   }
 
