@@ -282,6 +282,11 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
+  public void onEpochEnd(Runnable listener) {
+    link.onEpochEnd(listener);
+  }
+
+  @Override
   public ReadConsistency seenSoFar() {
     return ReadConsistency.notBefore(link.epoch().seenIndex());
   }

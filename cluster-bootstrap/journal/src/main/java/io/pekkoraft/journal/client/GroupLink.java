@@ -28,6 +28,7 @@ final class GroupLink {
   private final AtomicLong count = new AtomicLong();
   private volatile GroupEpoch epoch;
   private volatile boolean closed;
+  private volatile Runnable onEpochEnd = () -> {};
 
   GroupLink(
       EpochRoute group,
@@ -59,7 +60,12 @@ final class GroupLink {
   synchronized void leave(GroupEpoch over) {
     if (over.equals(epoch)) {
       epoch = new GroupEpoch(group.epoch(), nextCount());
+      onEpochEnd.run();
     }
+  }
+
+  void onEpochEnd(Runnable listener) {
+    onEpochEnd = listener;
   }
 
   /** Returns whether to retry. All requests are idempotent, and the route can try other members. */

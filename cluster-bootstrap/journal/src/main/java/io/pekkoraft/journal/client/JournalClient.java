@@ -142,6 +142,9 @@ public interface JournalClient extends AutoCloseable {
   /** Returns the epoch in which this client sends its requests, or 0 before its first answer. */
   long epoch();
 
+  /** Sets the listener for each switch to another epoch. It must not block. */
+  void onEpochEnd(Runnable listener);
+
   /**
    * Waits until an entry after {@code index} may have written to a topic, or the group is in
    * another epoch. A read with {@link #seenSoFar} then includes that entry. All waiting callers

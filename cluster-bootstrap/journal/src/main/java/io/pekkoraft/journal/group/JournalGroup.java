@@ -52,6 +52,7 @@ public final class JournalGroup implements SystemService {
   private final @Nullable AwaitedGroups awaited;
 
   private final JournalReadiness readiness;
+  private final OutlivedEntities outlived;
   private volatile @Nullable JournalClients clients;
 
   /**
@@ -64,6 +65,7 @@ public final class JournalGroup implements SystemService {
     this.here = context.here();
     this.localGroups = context.groups();
     this.settings = settings;
+    this.outlived = new OutlivedEntities(here.system());
     String journal = settings.partitioning().journal();
     boolean isEmpty = heldGroups.stream().noneMatch(group -> EarlierJournal.isPart(journal, group));
     String backup =
@@ -239,11 +241,16 @@ public final class JournalGroup implements SystemService {
     JournalClients present = clients;
     if (present == null) {
       present = separateClients();
+      outlived.watch(present);
       here.system().classicSystem().registerOnTermination(present::close);
       readiness.watch(present, ClientScheduler.of(here.system()));
       clients = present;
     }
     return present;
+  }
+
+  public OutlivedEntities outlived() {
+    return outlived;
   }
 
   /** Returns clients with boot ids of their own, which the caller has to close. */

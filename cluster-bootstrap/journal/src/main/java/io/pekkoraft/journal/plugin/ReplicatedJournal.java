@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.JournalProtocol.DeleteMessagesTo;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.PersistentEnvelope;
@@ -46,6 +48,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final TimeAndChance time;
   private final Executor replays;
   private final LoadedSnapshots loaded;
+  private final RecoveryEpochs epochs;
   private final SkippedNumbers skipped = new SkippedNumbers();
   private final RecoveringActors recovering;
   private final Turns turns;
@@ -59,8 +62,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    */
   private final Executor afterMailbox = context().dispatcher();
 
-  /** The message that this actor is handling, if it begins a recovery. */
-  private @Nullable ReplayMessages request;
+  /** The message that this actor is handling. */
+  private @Nullable Object request;
 
   /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
   public ReplicatedJournal(Config config, String path) {
@@ -70,6 +73,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.time = TimeAndChance.of(system);
     this.replays = classic.dispatchers().lookup(config.getString("replay-dispatcher"));
     this.loaded = LoadedSnapshots.of(system);
+    this.epochs = RecoveryEpochs.of(system);
     this.recovering =
         new RecoveringActors(
             system, context().dispatcher(), config.getDuration("recovery-event-timeout"));
@@ -96,7 +100,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       writeAndReply(write);
       return;
     }
-    request = message instanceof ReplayMessages replay ? replay : null;
+    request = message;
     super.aroundReceive(receive, message);
     request = null;
   }
@@ -117,7 +121,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       return;
     }
     var unused =
-        write(CollectionConverters.asJava(adapted))
+        write(asked.persistentActor(), CollectionConverters.asJava(adapted))
             .whenComplete(
                 (rejections, failure) -> {
                   if (failure == null) {
@@ -152,7 +156,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    return ScalaFutures.of(write(messages).thenApply(rejections -> rejections));
+    ActorRef writer = request instanceof WriteMessages asked ? asked.persistentActor() : null;
+    return ScalaFutures.of(write(writer, messages).thenApply(rejections -> rejections));
   }
 
   /**
@@ -160,7 +165,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    *
    * @return the rejection of each write, if any. A member's thread may complete the stage
    */
-  private CompletionStage<List<Optional<Exception>>> write(Iterable<AtomicWrite> messages) {
+  private CompletionStage<List<Optional<Exception>>> write(
+      @Nullable ActorRef writer, Iterable<AtomicWrite> messages) {
     long nowMillis = time.timeOfDayMicros() / 1000;
     List<Accepted> accepted = new ArrayList<>(1);
     List<CompletableFuture<EntityEvent>> all = new ArrayList<>(1);
@@ -177,10 +183,18 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
             .exceptionally(ofOneWrite -> null);
     return turns.take(
         accepted.get(0).write().persistenceId(),
-        sent -> serialized.thenCompose(ended -> send(accepted, sent)));
+        sent -> serialized.thenCompose(ended -> send(writer, accepted, sent)));
   }
 
-  private CompletionStage<List<Optional<Exception>>> send(List<Accepted> accepted, Runnable sent) {
+  private CompletionStage<List<Optional<Exception>>> send(
+      @Nullable ActorRef writer, List<Accepted> accepted, Runnable sent) {
+    AtomicWrite first = accepted.get(0).write();
+    String id = first.persistenceId();
+    if (first.lowestSequenceNr() == 1) {
+      epochs.beginsHistory(writer, id, client(id).epoch());
+    } else {
+      epochs.requireCurrent(writer, id, client(id).epoch());
+    }
     JoinedWrites writes = new JoinedWrites(clients());
     List<Optional<Exception>> rejections = new ArrayList<>(accepted.size());
     for (Accepted one : accepted) {
@@ -230,15 +244,20 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {
-    ReplayMessages recovery = request;
+    ReplayMessages recovery = request instanceof ReplayMessages replay ? replay : null;
     return ScalaFutures.of(
         turns
             .send(persistenceId, () -> client(persistenceId).open(persistenceId, afterMailbox))
             .thenApply(
                 highest -> {
-                  if (loaded.isOutdated(persistenceId, ofSnapshot, client(persistenceId).epoch())) {
+                  long epoch = client(persistenceId).epoch();
+                  if (loaded.isOutdated(persistenceId, ofSnapshot, epoch)) {
                     throw PagedReplay.restoredDuringRecovery(persistenceId);
                   }
+                  if (recovery != null) {
+                    epochs.recovered(recovery.persistentActor(), persistenceId, epoch);
+                  }
+                  JournalGroup.of(system).outlived().noteRecovery(persistenceId);
                   return highest;
                 })
             .whenComplete(
@@ -272,8 +291,14 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
+    ActorRef actor = request instanceof DeleteMessagesTo delete ? delete.persistentActor() : null;
     return ScalaFutures.of(
         turns.send(
-            persistenceId, () -> client(persistenceId).deleteTo(persistenceId, Math.max(0, to))));
+            persistenceId,
+            () -> {
+              JournalClient client = client(persistenceId);
+              epochs.requireCurrent(actor, persistenceId, client.epoch());
+              return client.deleteTo(persistenceId, Math.max(0, to));
+            }));
   }
 }

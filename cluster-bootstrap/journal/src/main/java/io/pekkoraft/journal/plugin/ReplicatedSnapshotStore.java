@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -48,6 +49,12 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
       throw refusal.get();
     }
     return JournalGroup.of(system).clients().of(persistenceId);
+  }
+
+  private JournalClient clientForChange(ActorRef actor, String id) {
+    JournalClient client = client(id);
+    RecoveryEpochs.of(system).requireCurrent(actor, id, client.epoch());
+    return client;
   }
 
   /**
@@ -91,6 +98,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata about, Object snapshot) {
     String id = about.persistenceId();
+    ActorRef actor = sender();
     CompletionStage<EntitySnapshot> serialized =
         payloads
             .serialize(snapshot)
@@ -99,7 +107,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
                 (bytes, metadata) ->
                     new EntitySnapshot(about.sequenceNr(), about.timestamp(), bytes, metadata));
     return ScalaFutures.of(
-        turns.send(id, serialized, stored -> client(id).saveSnapshot(id, stored)));
+        turns.send(id, serialized, stored -> clientForChange(actor, id).saveSnapshot(id, stored)));
   }
 
   @Override
@@ -113,7 +121,9 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   }
 
   private Future<Void> delete(String id, SnapshotCriteria criteria) {
-    return ScalaFutures.of(turns.send(id, () -> client(id).deleteSnapshots(id, criteria)));
+    ActorRef actor = sender();
+    return ScalaFutures.of(
+        turns.send(id, () -> clientForChange(actor, id).deleteSnapshots(id, criteria)));
   }
 
   private static SnapshotCriteria convert(SnapshotSelectionCriteria criteria) {

@@ -61,6 +61,7 @@ final class StateRequests<A> {
   }
 
   private CompletionStage<Optional<EntityState>> read(JournalClient client, String id) {
+    JournalGroup.of(system).outlived().noteRecovery(id);
     return client
         .getState(id)
         .thenCompose(

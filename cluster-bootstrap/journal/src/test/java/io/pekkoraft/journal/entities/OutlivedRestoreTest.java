@@ -9,10 +9,18 @@ import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An entity keeps running on the client-only node b while a restore discards its last write. A new
@@ -54,6 +62,66 @@ class OutlivedRestoreTest {
   @Test
   void a_stale_entity_stores_no_event_even_with_fence_by_recovery_off() {
     assertStoresNoEvent(WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void a_stale_entity_stores_no_event_after_another_actor_of_its_node_has_recovered_the_id(
+      String fence) {
+    ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = " + fence);
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      Backup empty = entities.backUp("a", files);
+      Diary old = entities.diary("b", "1");
+      entities.await(old.append("lost"));
+      restore(entities, empty);
+      Diary fresh = entities.diary("b", "1");
+      entities.await(fresh.append("confirmed"));
+
+      CompletableFuture<String> written = old.append(" more");
+      entities.cluster().await("the write ends", LIMIT, () -> written.isDone() || old.isStopped());
+
+      assertThat(written).isNotDone();
+      assertThat(entities.await(fresh.append(" again"))).isEqualTo("confirmed again");
+    }
+  }
+
+  @Test
+  void the_sharded_entities_that_use_the_journal_are_stopped() {
+    try (SimulatedEntities entities = SimulatedEntities.start(WITH_CLIENT)) {
+      Backup empty = entities.backUp("a", files);
+      entities.await(entities.note("b", "1").append("lost"));
+      entities.await(entities.diary("b", "1").append("lost"));
+      List<String> stopped = new ArrayList<>();
+      Behavior<Void> entity =
+          Behaviors.setup(
+              context ->
+                  Behaviors.receive(Void.class)
+                      .onSignal(
+                          PostStop.class,
+                          signal -> {
+                            stopped.add(context.getSelf().path().parent().parent().name());
+                            return Behaviors.same();
+                          })
+                      .build());
+      // The simulation has no Pekko Cluster, so these actors only have the paths of entities.
+      Behavior<Void> sharding =
+          parentOf(parentOf(parentOf(entity, "1"), "shard"), "Note", "Diary", "Cache");
+      entities
+          .cluster()
+          .on("b", system -> system.systemActorOf(sharding, "sharding", Props.empty()));
+
+      restore(entities, empty);
+
+      assertThat(stopped).containsExactlyInAnyOrder("Note", "Diary");
+    }
+  }
+
+  private static Behavior<Void> parentOf(Behavior<Void> child, String... names) {
+    return Behaviors.setup(
+        context -> {
+          List.of(names).forEach(name -> context.spawn(child, name));
+          return Behaviors.empty();
+        });
   }
 
   private void assertStoresNoEvent(ApplicationTestKit kit) {

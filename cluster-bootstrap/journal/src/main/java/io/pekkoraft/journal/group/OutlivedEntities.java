@@ -1,0 +1,67 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the sharded entities of a partition that was restored or recovered while this node ran.
+ * They would otherwise answer from a state that is no longer stored. Thread-safe.
+ */
+public final class OutlivedEntities {
+  private static final Logger LOG = LoggerFactory.getLogger(OutlivedEntities.class);
+  private static final Duration STOP_WITHIN = Duration.ofMinutes(1);
+
+  /** Bounds the memory if an application's ids do not begin with a type. */
+  private static final int MAX_TYPES = 10_000;
+
+  private final ActorSystem<?> system;
+
+  /** The entity types that use the journal here. Other entities keep running. */
+  private final Set<String> types = ConcurrentHashMap.newKeySet();
+
+  OutlivedEntities(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  public void noteRecovery(String persistenceId) {
+    if (types.size() < MAX_TYPES) {
+      types.add(typeOf(persistenceId));
+    }
+  }
+
+  void watch(JournalClients clients) {
+    for (JournalClient partition : clients.all()) {
+      partition.onEpochEnd(
+          () -> stop(id -> types.contains(typeOf(id)) && clients.of(id).equals(partition)));
+    }
+  }
+
+  private void stop(Predicate<String> isOutdated) {
+    var unused =
+        ShardedEntities.stop(system, isOutdated, STOP_WITHIN)
+            .whenComplete(
+                (stopped, failure) -> {
+                  if (failure != null) {
+                    LOG.warn(
+                        "An entity has outlived a restore, so restart this node: {}",
+                        failure.toString());
+                  } else if (!stopped.isEmpty()) {
+                    LOG.info(
+                        "{} entities were stopped, because their partition was restored or"
+                            + " recovered.",
+                        stopped.size());
+                  }
+                });
+  }
+
+  private static String typeOf(String persistenceId) {
+    return persistenceId.substring(0, persistenceId.indexOf('|') + 1);
+  }
+}
