@@ -5,6 +5,7 @@ import io.pekkoraft.cluster.backup.ChosenBackups;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.cluster.directory.VolumeSwap;
 import io.pekkoraft.cluster.recovery.FormedGroups;
 import io.pekkoraft.cluster.recovery.KeptGroups;
@@ -94,7 +95,8 @@ public final class BackedUpGroups {
 
   /**
    * Writes the data directory for the process that will be the only member of the restored groups.
-   * The directory becomes usable only when it is complete.
+   * The directory becomes usable only when it is complete. At its first start, the process refuses
+   * to take part if it finds that the groups still run elsewhere.
    *
    * @param node the {@code pekko-raft.node.id} of that process
    * @param cluster its {@code pekko-raft.node.cluster}, or an empty string for the cluster name in
@@ -208,7 +210,9 @@ public final class BackedUpGroups {
         name,
         node,
         random,
-        (data, log) ->
-            RestoredGroups.write(backups.groups().values(), data, log, replaced, time, List.of()));
+        (data, log) -> {
+          RestoredGroups.write(backups.groups().values(), data, log, replaced, time, List.of());
+          new RestoreMark(data).set();
+        });
   }
 }

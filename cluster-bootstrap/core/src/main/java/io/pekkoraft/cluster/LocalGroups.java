@@ -19,7 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
@@ -40,6 +42,7 @@ public final class LocalGroups {
 
   private final @Nullable DiskSpace diskSpace;
   private final @Nullable GroupDeletions deletions;
+  private final CompletableFuture<Optional<String>> restoreRefusal;
   private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
   private final Set<String> beingDeleted = new HashSet<>();
 
@@ -57,6 +60,10 @@ public final class LocalGroups {
                 here.system().settings().config(),
                 TimeAndChance.of(here.system())::monotonicNanos);
     this.deletions = data == null ? null : new GroupDeletions(here, data);
+    this.restoreRefusal =
+        data == null
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : RestoreCheck.begin(here, data);
   }
 
   /** Null in a client. */
@@ -101,7 +108,8 @@ public final class LocalGroups {
             group,
             setup.participation(),
             setup.stateMachine(),
-            setup.failureListener());
+            setup.failureListener(),
+            restoreRefusal);
     members.put(group, member);
     return member;
   }

@@ -4,6 +4,7 @@ import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.cluster.recovery.EmptiedGroup;
 import io.pekkoraft.cluster.recovery.KeptGroups;
 import io.pekkoraft.cluster.recovery.LostGroup;
@@ -311,6 +312,7 @@ public final class LostMajority implements AutoCloseable {
         (data, log) -> {
           recovered.write(data, log);
           copyApplicationData(data.path(), log);
+          new RestoreMark(data).set();
         });
   }
 

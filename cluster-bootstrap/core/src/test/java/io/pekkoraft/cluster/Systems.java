@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testing.Waiting;
 import java.nio.ByteBuffer;
@@ -135,7 +136,13 @@ public final class Systems implements AutoCloseable {
     return start(name, id, port(id), more);
   }
 
+  /** Saves the seconds for which a restored or recovered node would wait for the others. */
+  private void skipRestoreCheck(String id) {
+    boolean unused = data(id).resolve(RestoreMark.NAME).toFile().delete();
+  }
+
   private ActorSystem<Void> start(String name, String id, int port, String more) {
+    skipRestoreCheck(id);
     Config config =
         ConfigFactory.parseString(more)
             .withFallback(

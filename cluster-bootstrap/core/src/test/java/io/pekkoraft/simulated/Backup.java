@@ -2,6 +2,7 @@ package io.pekkoraft.simulated;
 
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.Disk;
@@ -32,7 +33,10 @@ public final class Backup {
     cluster.await("a backup", LIMIT, written);
   }
 
-  /** Gives a stopped process a disk with the restored group. */
+  /**
+   * Gives a stopped process a disk with the restored group. The process starts that group at once,
+   * as if the others had been silent at its first start.
+   */
   public void restoreAt(String process) {
     restoreAt(process, process);
   }
@@ -49,6 +53,7 @@ public final class Backup {
       Instant time = Instant.parse("2026-01-01T00:00:00Z").plus(cluster.now());
       BackedUpGroups.of(List.of(file), unusable -> {})
           .restore(NodeId.of(id), name, disk.resolve("data"), false, new Random(1)::nextLong, time);
+      Files.delete(disk.resolve("data").resolve(RestoreMark.NAME));
       cluster.machine(process).disk().putBack(Disk.Copy.readFrom(disk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -2,6 +2,7 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.journal.entities.DataFileSearch;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.io.IOException;
@@ -55,6 +56,8 @@ final class RealFiles implements AutoCloseable {
 
   /** Replaces the disk of a stopped process with one that has this data directory. */
   void install(Path dataDirectory, Node node) throws IOException {
+    // As if the others had been silent at the first start, so that different epochs can meet.
+    Files.deleteIfExists(dataDirectory.resolve(RestoreMark.NAME));
     // A tool may have kept the previous directory beside it.
     Path disk = Objects.requireNonNull(Files.move(dataDirectory, newDataDirectory()).getParent());
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));

@@ -142,13 +142,16 @@ public final class Formation {
   }
 
   /**
-   * Stops the actor, so that this node no longer sends or answers requests about the group.
+   * Stops the actor, so that this node no longer sends or answers requests about the group. If it
+   * has not been started, it must not be started afterwards.
    *
    * @return a stage that completes when a new formation actor can be started for the group
    */
   public CompletionStage<Done> stop(ActorSystem<?> system) {
     stopped = true;
-    return actor.thenCompose(Host.of(system)::stopActor);
+    return actor.isDone()
+        ? actor.thenCompose(Host.of(system)::stopActor)
+        : CompletableFuture.completedFuture(Done.done());
   }
 
   private Transport.SenderResolver<FormationMessage> senderResolver(Settings settings) {

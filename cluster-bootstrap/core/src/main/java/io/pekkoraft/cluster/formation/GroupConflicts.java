@@ -51,21 +51,26 @@ final class GroupConflicts {
         settings.former().replacedBy(told);
         listener.lost(
             settings.identity(),
-            "the group was repaired at '%s': it is %s now, and this member's data is of %s."
-                .formatted(teller.node(), told.group(), own.group()));
+            "the group was repaired at '%s': %s.".formatted(teller.node(), succession(own, told)));
         return true;
       }
       listener.replaced(
           "the group '%s' was recovered without this member, from survivors or a backup, says"
                   .formatted(own.group().group())
-              + " '%s': it is %s, and this member is of %s, which it replaces. Stop this process,"
-                  .formatted(teller.node(), told.group(), own.group())
+              + " '%s': %s. Stop this process,".formatted(teller.node(), succession(own, told))
               + " rename its data directory, and let it join with an empty one"
               + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). If this member's group was also"
               + " recovered and you want to keep it, stop the other group instead, and restart this"
               + " process");
     }
     return true;
+  }
+
+  private static String succession(Proposal own, Proposal told) {
+    return own.group().equals(told.group())
+        ? "that was done on two nodes in the same second, and only the other node's group goes on"
+        : "it is %s, and this member is of %s, which it replaces"
+            .formatted(told.group(), own.group());
   }
 
   /** Whether this node lists only itself, and the sender's group has it as a member. */

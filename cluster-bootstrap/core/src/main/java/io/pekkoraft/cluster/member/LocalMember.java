@@ -33,6 +33,7 @@ import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -99,6 +100,7 @@ public final class LocalMember extends MemberRequests {
    * @param stateMachine a new, empty state machine, which the member owns from now on
    * @param onFailure called at most once, on any thread, if the member later finds that it cannot
    *     take part
+   * @param restoreRefusal completes when the member may contact others, or with the reason why not
    */
   public static LocalMember start(
       ProcessContext here,
@@ -107,7 +109,8 @@ public final class LocalMember extends MemberRequests {
       String group,
       Participation participation,
       StateMachine stateMachine,
-      Consumer<OperatorException> onFailure) {
+      Consumer<OperatorException> onFailure,
+      CompletableFuture<Optional<String>> restoreRefusal) {
     LocalMember member =
         new LocalMember(
             here.with(participation),
@@ -117,8 +120,27 @@ public final class LocalMember extends MemberRequests {
             participation,
             stateMachine,
             onFailure);
-    member.form();
+    member.formAfter(restoreRefusal);
     return member;
+  }
+
+  private void formAfter(CompletableFuture<Optional<String>> refusal) {
+    if (refusal.isDone()) {
+      refusal.getNow(Optional.empty()).ifPresentOrElse(handler::refused, this::form);
+      return;
+    }
+    lifecycle.stillForming(
+        "this node was restored or recovered, and first asks whether its groups still run"
+            + " elsewhere");
+    var unused =
+        refusal
+            .thenRun(() -> lifecycle.unlessStopped(() -> formAfter(refusal)))
+            .whenComplete(
+                (formed, failure) -> {
+                  if (failure != null) {
+                    handler.failed(String.valueOf(failure.getCause()));
+                  }
+                });
   }
 
   private void form() {

@@ -61,7 +61,7 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
     return copy.resolve("data");
   }
 
-  private void install(String id, Path data) throws IOException {
+  void install(String id, Path data) throws IOException {
     Path disk = Files.createTempDirectory(work, id);
     Files.move(data, disk.resolve("data"));
     cluster.machine(id).disk().putBack(Disk.Copy.readFrom(disk));
@@ -86,6 +86,15 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
             true,
             new Random(id.hashCode() + cluster.now().toNanos())::nextLong,
             time());
+    install(id, data);
+  }
+
+  /** Recovers all groups of a stopped process. */
+  void recoverAll(String id) throws IOException {
+    Path data = export(id);
+    try (LostMajority lost = LostMajority.of(List.of(data), NOWHERE)) {
+      lost.recoverInPlace(new Random(id.hashCode())::nextLong, time());
+    }
     install(id, data);
   }
 

@@ -215,7 +215,10 @@ class PlacementAfterLossTest {
           each("de").stream().map(id -> (LocalMember) journal.member(id, "journal")).toList();
       each("abcf").forEach(journal.cluster::crash);
 
+      journal.cluster.isolate("a"); // otherwise it would refuse to replace the working group
       recover(journal, "af", files);
+      journal.cluster.elapse(Duration.ofSeconds(8));
+      journal.cluster.heal();
       journal.cluster.elapse(Duration.ofSeconds(15));
       assertThat(old).allMatch(LocalMember::isStopped);
       assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");

@@ -16,6 +16,10 @@ abstract class RebuildCommand extends Subcommand {
           + " group has stopped, wait for the longest time to live of any lock or lease before"
           + " you start the new group.";
 
+  static final String REPLACES_RUNNING =
+      "When this node starts, it replaces %s on all nodes, even if they still work there. Writes"
+          + " that only those nodes have are then lost.";
+
   static final String OTHERS_REJOIN =
       "The other nodes keep their data directories. They set their copies of these groups aside,"
           + " and rejoin by themselves";

@@ -76,6 +76,9 @@ public final class RecoverCommand extends RebuildCommand {
               ? "  the other nodes cannot rejoin with their current data directories: stop any"
                   + " that are still running"
               : "  all other groups keep their data and their members");
+      if (!groups.isEmpty()) {
+        console.say(REPLACES_RUNNING.formatted(groups));
+      }
       if (!yes && !console.isConfirmed()) {
         return console.fail(
             RequestFailedException.refused("NotConfirmed", "the answer was not yes"),
@@ -99,7 +102,7 @@ public final class RecoverCommand extends RebuildCommand {
               (target == null ? directories.get(0) : target).toString()),
           "done: start '"
               + lost.node()
-              + "', which leads at once"
+              + "', which leads alone"
               + (target == null ? "" : ", with " + target + " as its data directory")
               + (groups.isEmpty()
                   ? ". Then let the others join, " + OTHERS_JOIN

@@ -77,13 +77,22 @@ public final class RestoreCommand extends RebuildCommand {
           return into;
         });
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
+    boolean repairs = !groups.isEmpty() && kept.isPresent();
+    if (repairs) {
+      console.note(
+          REPLACES_RUNNING.formatted(groups)
+              + " To call that off, put the kept directory back first.");
+    } else if (cluster.isEmpty()) {
+      console.note(
+          "Writes after the backup will be lost. Stop all other nodes before you start this one. If"
+              + " they still work, you need no backup: start this node with an empty data"
+              + " directory.");
+    }
     console.note(OLD_HOLDERS);
     console.result(
         Map.of("node", id, "directory", into.toString()),
         "done: start '%s' with %s as its data directory. ".formatted(node, into)
-            + (groups.isEmpty() || kept.isEmpty()
-                ? "It leads at once, alone; the others join it, " + OTHERS_JOIN
-                : OTHERS_REJOIN));
+            + (repairs ? OTHERS_REJOIN : "It leads alone; the others join it, " + OTHERS_JOIN));
     if (!cluster.isEmpty()) {
       console.say("All of them need PEKKO_RAFT_CLUSTER=" + cluster);
     }

@@ -1,0 +1,278 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.directory.RestoreMark;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * An operator leaves out a step of a procedure, does it twice, does it on the wrong node, or
+ * interrupts it. Each partition has the event 1, which is in the backup, and the later event 2.
+ * {@code CartsSlipsIT} has the slips that need real processes.
+ */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class SlipsTest {
+  private static final Duration LONGER_THAN_CHECK = Duration.ofSeconds(12);
+  private static final String JOIN = "pekko-raft.node.join = true\n";
+
+  private final SimulatedEntities entities =
+      SimulatedEntities.start(KIT.config("pekko-raft.journal.partitions = 2"));
+  private final ApplicationCluster cluster = entities.cluster();
+  private OfflineTools tools;
+
+  @TempDir Path backups;
+
+  @BeforeEach
+  void writeAroundBackup(@TempDir Path work) {
+    tools = new OfflineTools(cluster, work);
+    append("a", "1");
+    tools.set("a", backups);
+    append("a", "2");
+    cluster.elapse(Duration.ofSeconds(1)); // all members store it
+    cluster.names().forEach(id -> cluster.configure(id, JOIN));
+  }
+
+  @AfterEach
+  void stop() {
+    entities.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void one_node_is_restored_or_recovered_while_the_others_work(boolean recovers)
+      throws IOException {
+    SteadyDiaries load =
+        cluster.on("a", system -> new SteadyDiaries(system, "a", Duration.ofMillis(200)));
+    cluster.crash("c");
+    if (recovers) {
+      tools.recoverAll("c");
+    } else {
+      tools.restore("c", backups);
+    }
+
+    assertIsRefused("c");
+
+    startEmpty("c");
+    assertThat(append("c", "3")).containsOnly("123");
+    assertThat(load.problems()).isEmpty();
+    assertThat(load.confirmed()).isPositive();
+  }
+
+  @Test
+  void a_restored_node_lists_only_itself() throws IOException {
+    restore("c");
+    cluster.elapse(LONGER_THAN_CHECK);
+    cluster.configure("c", "pekko-raft.node.members = [{ id = c, host = c, port = 2551 }]");
+
+    assertIsRefused("c");
+
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  @Test
+  void a_restored_node_starts_while_the_others_have_no_leader() throws IOException {
+    restore("c");
+    cluster.cut("a", "b");
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertIsRefused("c");
+
+    cluster.heal();
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  @Test
+  void a_refused_node_is_restarted_while_the_others_are_away() throws IOException {
+    restore("c");
+    assertIsRefused("c");
+    cluster.names().forEach(cluster::losePower);
+
+    assertThatThrownBy(() -> cluster.start("c")).hasStackTraceContaining("at its first start");
+  }
+
+  @Test
+  void the_first_start_of_a_restored_node_is_interrupted() throws IOException {
+    restore("c");
+    cluster.isolate("c");
+    cluster.start("c");
+    cluster.elapse(Duration.ofSeconds(5));
+    RaftMember waiting =
+        cluster.on(
+            "c", system -> PekkoRaft.get(system).start(RaftGroupSetup.of("own", new Structures())));
+    entities.await(cluster.on("c", system -> waiting.stop(LIMIT)));
+    cluster.terminate("c");
+    cluster.await("c has ended", LIMIT, () -> !cluster.isRunning("c"));
+    cluster.heal();
+
+    assertIsRefused("c");
+  }
+
+  @Test
+  void the_others_keep_their_directories_and_the_operator_then_follows_the_refusal()
+      throws IOException {
+    cluster.names().forEach(cluster::crash);
+    tools.restore("a", backups);
+    List.of("b", "c").forEach(cluster::start);
+    assertIsRefused("a");
+    assertThat(append("b", "3")).containsOnly("123");
+
+    cluster.names().forEach(cluster::crash);
+    Path data = tools.export("a");
+    Files.delete(data.resolve(RestoreMark.REFUSED));
+    tools.install("a", data);
+    cluster.start("a");
+    startEmpty("b");
+
+    assertThat(append("b", "4")).containsOnly("14");
+  }
+
+  @Test
+  void the_restore_is_repeated_on_the_next_node() throws IOException {
+    cluster.names().forEach(cluster::crash);
+    tools.restore("a", backups);
+    start("a");
+    append("a", "3");
+    tools.restore("b", backups);
+
+    assertIsRefused("b");
+
+    assertThat(append("a", "4")).containsOnly("134");
+  }
+
+  @Test
+  void a_recovery_is_run_twice_and_a_survivor_without_a_majority_is_not_stopped()
+      throws IOException {
+    List.of("a", "b").forEach(cluster::crash);
+    tools.recoverAll("a");
+    assertThatThrownBy(() -> tools.recoverAll("a")).hasMessageContaining("no majority is lost");
+    cluster.elapse(Duration.ofSeconds(5));
+
+    start("a");
+
+    assertThat(append("a", "3")).containsOnly("123");
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(health("c").reason()).contains("let it join with an empty one");
+  }
+
+  @Test
+  void init_is_run_after_a_restore() throws IOException {
+    cluster.names().forEach(cluster::crash);
+    tools.restore("a", backups);
+    List.of("b", "c").forEach(id -> cluster.machine(id).disk().wipe());
+    cluster.names().forEach(cluster::start);
+
+    entities.await(
+        cluster.on(
+            "b",
+            system ->
+                PekkoRaft.get(system).form(LONGER_THAN_CHECK).exceptionally(refused -> List.of())));
+
+    entities.awaitReady("b");
+    assertThat(append("b", "3")).containsOnly("13");
+  }
+
+  @Test
+  void a_mark_that_an_older_release_has_left_does_not_stop_a_member() throws IOException {
+    cluster.crash("c");
+    Path data = tools.export("c");
+    Files.createFile(data.resolve(RestoreMark.NAME));
+    tools.install("c", data);
+
+    start("c");
+
+    assertThat(health("c").ready()).isTrue();
+  }
+
+  @Test
+  void the_disk_of_a_second_node_is_emptied_before_the_first_has_rejoined() throws IOException {
+    List.of("b", "c").forEach(cluster::crash);
+    List.of("b", "c").forEach(id -> cluster.machine(id).disk().wipe());
+    List.of("b", "c").forEach(cluster::start);
+    cluster.elapse(LONGER_THAN_CHECK);
+    assertThat(health("b").reason()).contains("raft recover");
+
+    cluster.crash("a");
+    tools.recoverAll("a");
+    start("a");
+
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  @Test
+  void the_kept_directory_of_a_repair_is_started_after_the_node_has_run() throws IOException {
+    cluster.crash("a");
+    Path kept = tools.export("a");
+    tools.restoreBeside("a", backups, "journal-1-of-2");
+    start("a");
+    cluster.elapse(LONGER_THAN_CHECK);
+    append("a", "3");
+    cluster.crash("a");
+
+    tools.install("a", kept);
+    cluster.start("a");
+    cluster.elapse(LONGER_THAN_CHECK);
+
+    assertThat(append("b", "4")).containsExactly("1234", "134");
+  }
+
+  private void restore(String id) throws IOException {
+    cluster.crash(id);
+    tools.restore(id, backups);
+  }
+
+  private void assertIsRefused(String id) {
+    cluster.start(id);
+    cluster.elapse(LONGER_THAN_CHECK);
+    assertThat(health(id).ready()).isFalse();
+    assertThat(health(id).reason()).contains("is still running on", "empty data directory");
+  }
+
+  private void start(String id) {
+    cluster.start(id);
+    entities.awaitReady(id);
+  }
+
+  private void startEmpty(String id) {
+    if (cluster.isRunning(id)) {
+      cluster.crash(id);
+    }
+    cluster.machine(id).disk().wipe();
+    start(id);
+  }
+
+  private RaftHealth health(String id) {
+    return entities.await(cluster.on(id, system -> PekkoRaft.get(system).health()));
+  }
+
+  /** Appends an event to one entity of each partition, and returns their states. */
+  private List<String> append(String at, String event) {
+    return IntStream.range(0, 2)
+        .mapToObj(partition -> entities.diary(at, SteadyDiaries.idIn(partition, 2, "shared")))
+        .map(diary -> entities.await(diary.append(event)))
+        .toList();
+  }
+}
