@@ -1,9 +1,11 @@
 package io.pekkoraft.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.Release;
+import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
@@ -22,16 +24,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Replaces a member of a 0.3.0 cluster by following the current manual with the current {@code
- * raft} tool, and then kills one more node. Each journal partition has three replicas. The nodes
- * run {@link ProceduresNode}, because the carts example does not run on 0.3.0.
+ * Follows the current manual, with the current {@code raft} tool, on a cluster of an earlier
+ * release. Each journal partition has three replicas. The nodes run {@link ProceduresNode}, because
+ * the carts example does not run on 0.3.0.
  */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {
   private static final String IDS = "abcd";
+  private static final String HOLD = "pekko-raft.without-features = [journal-2, key-limit]";
   private static final String ASK = " --member carts-a:2551";
   private static final String APPLICATION =
       """
@@ -57,15 +62,12 @@ class ProceduresIT {
   private final int port = FreePorts.takeConsecutive(IDS.length());
   private final Map<Character, RunningProgram> nodes = new HashMap<>();
 
-  private String build;
-
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @BeforeEach
-  void buildApplication() throws Exception {
+  void configure() throws IOException {
     Files.writeString(directory.resolve("application.conf"), APPLICATION);
-    build = ReleaseBuild.build(Release.V0_3_0, directory.resolve("release"));
   }
 
   @AfterEach
@@ -73,12 +75,48 @@ class ProceduresIT {
     kill(IDS);
   }
 
+  /** Only the upgrade from 0.3.0 brings a new version of the journal. */
   @Test
-  void the_tool_replaces_a_storage_node_that_runs_an_older_release() throws Exception {
-    start("abc", "abc");
+  void an_upgrade_with_the_version_held_is_taken_back_after_all_members_have_run_it()
+      throws Exception {
+    String old = ReleaseBuild.build(Release.V0_3_0, directory.resolve("release"));
+    start(old, "abc", "abc");
+    add("1", "1");
+    assertThat(Checkout.ROOT.resolve("docs/operations/upgrade.md")).content(UTF_8).contains(HOLD);
+    Files.writeString(directory.resolve("application.conf"), APPLICATION + HOLD);
+
+    restartInTurn(Program.CLASS_PATH, "2", "1+2");
+    Waiting.await("only the setting holds the version back")
+        .untilAsserted(
+            () ->
+                assertThat(run("raft why --group journal-placement" + ASK))
+                    .contains("without-features"));
+
+    restartInTurn(old, "3", "1+2+3");
+    kill("b");
+    add("4", "1+2+3+4");
+  }
+
+  private void restartInTurn(String build, String item, String expected) throws IOException {
+    for (char id : List.of('c', 'b', 'a')) {
+      try (RunningProgram node = Objects.requireNonNull(nodes.remove(id))) {
+        node.terminate();
+        node.awaitEnd();
+      }
+      start(build, String.valueOf(id), "abc");
+      addAt(id, item, expected);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"V0_3_0", "V0_4_0"})
+  void the_tool_replaces_a_storage_node_that_runs_an_older_release(Release release)
+      throws Exception {
+    String build = ReleaseBuild.build(release, directory.resolve("release"));
+    start(build, "abc", "abc");
     add("1", "1");
 
-    start("d", "abd");
+    start(build, "d", "abd");
     follow("raft replace c d" + ASK + " --wait 1h");
     kill("c");
     follow("raft add d" + ASK);
@@ -93,7 +131,8 @@ class ProceduresIT {
                     .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3"));
   }
 
-  private void start(String ids, String listed) throws IOException {
+  private void start(String build, String ids, String listed) throws IOException {
+    char seed = nodes.keySet().stream().min(Character::compare).orElse('a');
     List<String> members =
         listed
             .chars()
@@ -116,7 +155,7 @@ class ProceduresIT {
               .variable("ROCKSDB_SHAREDLIB_DIR", home)
               .variable("ID", id)
               .variable("PORT", port + IDS.indexOf(id))
-              .variable("SEED", port)
+              .variable("SEED", port + IDS.indexOf(seed))
               .variable("JOIN", id == 'd')
               .start());
     }
@@ -135,24 +174,32 @@ class ProceduresIT {
   }
 
   private void add(String item, String expected) {
-    RunningProgram a = Objects.requireNonNull(nodes.get('a'));
+    addAt('a', item, expected);
+  }
+
+  private void addAt(char id, String item, String expected) {
+    RunningProgram node = Objects.requireNonNull(nodes.get(id));
     Waiting.until(
         "all carts have " + expected,
         () -> {
-          a.tell(item);
+          node.tell(item);
           String line;
           do {
-            line = a.nextLine().orElseThrow(() -> new AssertionError(a.output()));
+            line = node.nextLine().orElseThrow(() -> new AssertionError(node.output()));
           } while (!line.startsWith("carts: "));
           return line.equals("carts: [" + expected + "]");
         },
-        a::output);
+        node::output);
   }
 
   /** Checks that the manual contains the command, and runs it. */
   private String follow(String command) throws IOException {
     assertThat(Page.of("docs/operations/members.md").blocks("sh").stream().flatMap(String::lines))
         .contains(command);
+    return run(command);
+  }
+
+  private String run(String command) {
     String raft =
         "raft() { echo yes | \"$JAVA\" -XX:TieredStopAtLevel=1 io.pekkoraft.cli.RaftCommand \"$@\";"
             + " }; ";
