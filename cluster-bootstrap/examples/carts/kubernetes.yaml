@@ -24,7 +24,7 @@ spec:
   serviceName: carts
   replicas: 3 # at least as many as pekko-raft.node.members lists; further pods are clients
   podManagementPolicy: Parallel # no pod is ready before a majority of the listed ones is there
-  updateStrategy: { type: OnDelete } # run ./roll-out after a change: RollingUpdate can stop a member while another is down
+  updateStrategy: { type: OnDelete, rollingUpdate: null } # run ./roll-out after a change: RollingUpdate can stop a member while another is down
   minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: carts } }
   template:

@@ -152,6 +152,15 @@ class KubernetesIT {
     assertThat(cluster.type(template)).isEqualTo(serving);
   }
 
+  @Test
+  void the_manifest_applies_to_a_stateful_set_that_has_the_default_strategy() throws IOException {
+    String manifest = Page.of(MANIFEST).text();
+    apply(manifest.replaceFirst(".*updateStrategy:.*\n", ""));
+    apply(manifest);
+    assertThat(cluster.type("kubectl get statefulset carts -o 'jsonpath={.spec.updateStrategy}'"))
+        .contains("OnDelete");
+  }
+
   private void apply(String manifest) throws IOException {
     Files.writeString(home.resolve("applied.yaml"), manifest);
     cluster.type("kubectl apply --validate=strict --warnings-as-errors -f applied.yaml");
