@@ -116,6 +116,24 @@ class LateRenewalsTest {
     assertThat(expulsionsWithRareLeases(1, 3000, true)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"8000, true, 200", "20000, false, 10000"})
+  void repeated_freezes_and_outages_with_a_full_recovery_expel_no_node(
+      int faultMillis, boolean freezes, int recoveryMillis) {
+    DowningWorld troubled = DowningWorld.withDefaults();
+    Node victim = troubled.cluster("a", "b", "c", "d").get(3);
+    for (int passed = 0; passed < 120_000; passed += faultMillis + recoveryMillis) {
+      victim.isFrozen = freezes;
+      victim.losesVerdicts = true;
+      troubled.elapse(faultMillis);
+      victim.isFrozen = false;
+      victim.losesVerdicts = false;
+      troubled.elapse(recoveryMillis);
+    }
+    assertThat(victim.runs()).isTrue();
+    assertThat(victim.stops).isZero();
+  }
+
   @Test
   void no_node_is_expelled_if_half_of_them_get_a_lease_only_now_and_then() {
     assertThat(expulsionsWithRareLeases(2, 8000, false)).isEmpty();
