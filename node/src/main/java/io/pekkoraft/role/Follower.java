@@ -167,11 +167,20 @@ public final class Follower extends Role {
    */
   private void commitAfterAppend(long index) {
     if (node.settings().policy().isReadAtFollowers()
+        && !mustApplyInStep()
         && !subsystems.requests.forwards().awaitsEntryThrough(index)) {
       applying.commitLazilyTo(index);
     } else {
       applying.commitTo(index);
     }
+  }
+
+  /**
+   * A follower whose results differ from the leader's applies entries neither early nor late. The
+   * followers can outvote their leader only if they report the same applied index.
+   */
+  private boolean mustApplyInStep() {
+    return subsystems.results.hashes().differs();
   }
 
   private List<LogEntry> entriesToStore(List<LogEntry> entries) {
@@ -196,7 +205,7 @@ public final class Follower extends Role {
   /** Commits nothing if this member or its leader has turned out to have a duplicate process. */
   private void commitByNotice() {
     FlushNotice notice = flushNotice;
-    if (notice == null || notice.index() <= state().commitIndex()) {
+    if (notice == null || notice.index() <= state().commitIndex() || mustApplyInStep()) {
       return;
     }
     NodeId leader = leader();

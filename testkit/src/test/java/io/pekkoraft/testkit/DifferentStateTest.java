@@ -3,10 +3,16 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.testkit.engine.LinkConditions;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members detect diverged states by their hashes, even if all results are equal. */
 class DifferentStateTest {
@@ -48,5 +54,35 @@ class DifferentStateTest {
     assertThat(cluster.status(leader).progress())
         .allMatch(member -> member.differsAt() == (member.member().value().equals(odd) ? 1024 : 0));
     assertThat(cluster.status(leader).reason()).isEmpty();
+  }
+
+  /** The verdict needs two followers that report the same applied index. */
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"APPLICATION", "PARTITION"})
+  void a_leader_that_differs_hands_over_while_a_follower_keeps_writing(GroupPolicy policy) {
+    Cluster cluster = RaftTestKit.of(() -> new Machine(7)).settings(Cluster.SETTINGS).start();
+    cluster.simulator().options().usePolicy(policy);
+    for (int from = 0; from < 3; from++) {
+      for (int to = 0; to < 3; to++) {
+        long nanos = from == 2 || to == 2 ? 500_000 : 200_000;
+        LinkConditions steady = new LinkConditions(0, 0, false, nanos, nanos, 0, 0);
+        cluster.simulator().network().link(from, to).set(steady);
+      }
+    }
+    cluster.restart("a", () -> new Machine(8));
+    cluster.others("a").forEach(cluster::restart);
+    cluster.commit(cluster.awaitLeader());
+    cluster.elapse(500);
+    cluster.transfer(cluster.awaitLeader(), "a");
+    cluster.awaitLeaderAmong(List.of("a"));
+
+    cluster.every(Duration.ofMillis(1), () -> cluster.propose("b"));
+    cluster.awaitApplied("a", 1024);
+    cluster.await(
+        "the leader is outvoted",
+        Duration.ofMillis(300),
+        () -> cluster.status("a").reason().contains("on which a majority agrees"));
+    cluster.awaitLeaderAmong(cluster.others("a"));
   }
 }
