@@ -32,9 +32,9 @@ import java.util.Deque;
  * read takes its proof from {@link #completeUntilNanos}. A later leader needs no such record,
  * because it commits an entry of its own before it serves reads.
  *
- * <p>A read therefore waits for a disk only if the follower falls silent while its notice is open.
- * Code that reads the leader's state directly under its lease would bypass the proof, so groups of
- * the application send no notices.
+ * <p>A read therefore waits for a disk only if the follower falls silent or restarts while its
+ * notice is open. Code that reads the leader's state directly under its lease would bypass the
+ * proof, so groups of the application send no notices.
  */
 public final class FlushNotices {
   private static final class OpenNotice {
