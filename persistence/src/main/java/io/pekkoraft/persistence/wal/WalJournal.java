@@ -86,7 +86,7 @@ public final class WalJournal extends AsyncWriteJournal {
     Seq<AtomicWrite> prepared;
     try {
       prepared = preparePersistentBatch(request.messages());
-    } catch (RuntimeException | Error byEventAdapter) {
+    } catch (Throwable byEventAdapter) {
       if (!NonFatal.apply(byEventAdapter)) {
         throw byEventAdapter;
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.util.Failure;
 
 /** Compares the journal's direct replies with the replies that Pekko would send. */
 @Tag("pekko-internals")
@@ -43,6 +45,9 @@ class DirectRepliesTest {
 
     @Override
     public Object toJournal(Object event) {
+      if ((Integer) event < -100) {
+        return new Failure<>(new IOException("checked, as from Scala or Kotlin")).get();
+      }
       if ((Integer) event < -10) {
         throw new AssertionError("far below zero");
       }
@@ -56,7 +61,7 @@ class DirectRepliesTest {
   @Test
   void direct_replies_match_pekkos_in_content_order_and_sender() {
     List<String> own = answers(true);
-    assertThat(own).hasSize(30).isEqualTo(answers(false));
+    assertThat(own).hasSize(32).isEqualTo(answers(false));
   }
 
   private List<String> answers(boolean direct) {
@@ -83,6 +88,7 @@ class DirectRepliesTest {
       // A failing event adapter rejects the whole request.
       ask(journal, probe, heard, 3, atomic(sender, 8, "eight"), atomic(sender, 9, -9));
       ask(journal, probe, heard, 4, atomic(sender, 8, "eight"), atomic(sender, 9, -11), deferred);
+      ask(journal, probe, heard, 2, atomic(sender, 8, -101));
       return heard;
     } finally {
       TestKit.shutdownActorSystem(system);
