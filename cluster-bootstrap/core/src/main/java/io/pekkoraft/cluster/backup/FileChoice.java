@@ -4,6 +4,9 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.FileList;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,9 +33,28 @@ final class FileChoice {
     }
   }
 
+  /**
+   * Refuses a file for which this user lacks the permission. It may be intact, so a restore must
+   * not fall back to older data.
+   */
+  static void requirePermission(Path file) {
+    try {
+      Files.newInputStream(file).close();
+    } catch (AccessDeniedException denied) {
+      throw OperatorException.refused(
+          file + " cannot be read by this user. Run the command as root, or name another backup");
+    } catch (IOException missingOrDamaged) {
+      // The caller reports that when it reads the file.
+    }
+  }
+
   /** Returns, for each group, the intact backup with the most entries. */
   static List<StoredBackup> newest(Path directory, Set<String> wanted, Consumer<String> unusable)
       throws IOException {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory, "*" + StoredBackup.SUFFIX)) {
+      files.forEach(FileChoice::requirePermission);
+    }
     Map<String, List<StoredBackup>> groups =
         StoredBackup.in(directory, name -> true, unusable).stream()
             .filter(one -> wanted.isEmpty() || wanted.contains(one.group().group()))

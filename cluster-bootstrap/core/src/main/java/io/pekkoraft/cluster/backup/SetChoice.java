@@ -38,6 +38,7 @@ public final class SetChoice {
    */
   public static Optional<Chosen> in(Path directory, Set<String> groups, Consumer<String> passedOver)
       throws IOException {
+    FileChoice.requirePermission(directory.resolve(BackupSet.MANIFEST));
     if (Files.exists(directory.resolve(BackupSet.MANIFEST))) {
       try {
         return Optional.of(verify(BackupSet.read(directory), groups, List.of()));
@@ -63,6 +64,7 @@ public final class SetChoice {
       while (!unreadable.isEmpty()
           && BackupSets.number(unreadable.element().getKey())
               >= BackupSets.number(set.directory())) {
+        FileChoice.requirePermission(unreadable.element().getKey().resolve(BackupSet.MANIFEST));
         passedOver.accept(unreadable.remove().getValue());
       }
       if (!set.isComplete()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
@@ -13,6 +14,7 @@ import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.testing.Program;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +26,11 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a restore detects missing backups, and that it raises no false alarms. */
@@ -88,9 +94,54 @@ class IncompleteCopyTest {
         .hasMessageContaining("To go back to an earlier epoch, name its file");
   }
 
+  /** A child process that chooses a backup from each directory. */
+  static final class Chooser {
+    private Chooser() {}
+
+    public static void main(String[] directories) throws IOException {
+      for (String directory : directories) {
+        try {
+          BackedUpGroups.of(List.of(Path.of(directory)), why -> {});
+        } catch (OperatorException refused) {
+          System.out.println(refused.getMessage());
+        }
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Tag("machine")
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void a_restore_does_not_pass_over_the_backups_of_another_user() throws IOException {
+    Path older = BackupSets.in(backups).begin(Instant.EPOCH, false);
+    writeManifest(backUp(new GroupIdentity("c", "kv", 1), older.getFileName() + "/kv"), false);
+    Path newer = BackupSets.in(backups).begin(Instant.EPOCH, true);
+    Path singles = Files.createDirectory(backups.resolve("singles"));
+    backUp(new GroupIdentity("c", "kv", 1), "singles/older");
+    Path single = backUp(new GroupIdentity("c", "kv", 1), "singles/newer");
+    Files.setPosixFilePermissions(newer, Set.of());
+    Files.setPosixFilePermissions(single, Set.of());
+
+    String refusals =
+        Program.java(Chooser.class)
+            .with(backups, newer, singles)
+            .under(List.of("setpriv", "--inh-caps=-all", "--bounding-set=-all"))
+            .output();
+
+    assertThat(refusals.lines())
+        .filteredOn(line -> line.contains("cannot be read by this user"))
+        .hasSize(3);
+  }
+
   private void writeManifest(Path file, boolean isPartition) throws IOException {
     var entry = BackupSet.Entry.of(BackupFile.header(file), NodeId.of("a"), isPartition);
-    new BackupSet(backups, Instant.EPOCH, true, Map.of(entry.group().group(), entry), List.of())
+    new BackupSet(
+            Objects.requireNonNull(file.getParent()),
+            Instant.EPOCH,
+            true,
+            Map.of(entry.group().group(), entry),
+            List.of())
         .writeManifest();
   }
 
