@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.FirstVersion;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.admin.Erasure;
 import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.journal.admin.NodeStorage;
@@ -63,6 +64,19 @@ class ErasureTest {
       }
     }
     return nodes;
+  }
+
+  @Test
+  void an_erasure_is_logged_without_its_ids() throws ClassNotFoundException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      entities.await(entities.diary("a", "alice").append(SECRET));
+      Runnable erasure = () -> entities.await(erase(entities.cluster(), "a", "Diary|alice"));
+
+      assertThat(
+              Warnings.withInfo(Class.forName("io.pekkoraft.journal.operator.EraseRun"), erasure))
+          .contains("The erasure of 1 ids in [journal] is complete")
+          .noneMatch(line -> line.contains("alice"));
+    }
   }
 
   @Test
