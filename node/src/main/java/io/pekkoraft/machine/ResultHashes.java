@@ -45,6 +45,7 @@ public final class ResultHashes {
   private int sinceBlock;
   private long differsAt;
   private @Nullable NodeId differsFrom;
+  private boolean differsInThisTerm;
   private List<NodeId> outvotedBy = List.of();
 
   public void applied(NodeCommand.Applied applied) {
@@ -111,6 +112,7 @@ public final class ResultHashes {
       if (own != 0 && theirs.get(i) != 0 && own != theirs.get(i)) {
         differsAt = index;
         differsFrom = leader;
+        differsInThisTerm = true;
         return index;
       }
     }
@@ -143,6 +145,7 @@ public final class ResultHashes {
       if (singles[(int) (index % KEPT)] != theirs.get((int) (index - before - 1))) {
         differsAt = index;
         differsFrom = leader;
+        differsInThisTerm = true;
         return index;
       }
     }
@@ -159,7 +162,12 @@ public final class ResultHashes {
    * member reports its difference to every leader.
    */
   public long differsAt(NodeId leader) {
-    return isOutvoted() || leader.equals(differsFrom) ? differsAt : 0;
+    return isOutvoted() || (differsInThisTerm && leader.equals(differsFrom)) ? differsAt : 0;
+  }
+
+  /** Begins the comparison again, because a leader may have been repaired since its last term. */
+  public void termBegins() {
+    differsInThisTerm = false;
   }
 
   /** Records that these voters agree on another result. This lasts until the state is restored. */

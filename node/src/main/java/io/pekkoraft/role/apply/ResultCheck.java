@@ -26,6 +26,8 @@ public final class ResultCheck {
   /** The leader's latest results, kept until this member has applied all of their entries. */
   private @Nullable LeaderResults ahead;
 
+  private long comparedTerm;
+
   private record LeaderResults(NodeId leader, Heartbeat heartbeat) {}
 
   public ResultCheck(NodeContext node, long ownFeatures, Forwards forwards) {
@@ -58,6 +60,10 @@ public final class ResultCheck {
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();
+    if (heartbeat.term() != comparedTerm) {
+      comparedTerm = heartbeat.term();
+      hashes.termBegins();
+    }
     if (heartbeat.results().isEmpty() || hashes.differsAt(leader) != 0) {
       return;
     }

@@ -72,7 +72,7 @@ final class Successors {
     if (progress.isWitness()) {
       return id + " is a witness: it has no commands, and cannot lead";
     }
-    if (!replication.resultVote().mayLead(progress)) {
+    if (!replication.resultVote().isTrusted(progress)) {
       return id + " has produced other results than the other members";
     }
     long quietNanos = progress.quietNanos(node.monotonicNanos());

@@ -156,6 +156,7 @@ final class FetchOrder implements SnapshotDelivery {
     for (Progress other : replication.followers()) {
       if (!other.isWitness()
           && other.delivery() == null // otherwise it is waiting for a snapshot itself
+          && replication.resultVote().isTrusted(other)
           && replication.snapshotIndex(other.follower) != UNKNOWN
           && node.isUnderstoodBy(other.follower, Feature.FETCHED_SNAPSHOTS)) {
         others.add(other);

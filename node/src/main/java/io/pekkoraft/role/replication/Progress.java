@@ -44,6 +44,12 @@ public final class Progress {
 
   private long differsAt;
 
+  /**
+   * The applied index when the follower last reported a difference. Its restart does not reset
+   * this.
+   */
+  private long differedThrough;
+
   /** The cumulative hash of the results up to {@link #appliedIndex}, or 0 if there is none. */
   private int resultHash;
 
@@ -307,6 +313,13 @@ public final class Progress {
 
   void differsAt(long index) {
     differsAt = index;
+    if (index != 0) {
+      differedThrough = appliedIndex;
+    }
+  }
+
+  long differedThrough() {
+    return differedThrough;
   }
 
   /** Returns the follower's latest clock reading since it started, or null. */

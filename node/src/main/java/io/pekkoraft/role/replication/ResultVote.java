@@ -32,23 +32,34 @@ public final class ResultVote {
   /** Sends the verdict to a follower that reports a difference. Called at each heartbeat. */
   void tell(Progress follower) {
     long index = follower.differsAt();
-    if (index == 0
-        || results.isOutvoted()
-        || !node.isUnderstoodBy(follower.follower, Feature.OUTVOTING)) {
+    if (index == 0 || !node.isUnderstoodBy(follower.follower, Feature.OUTVOTING)) {
+      return;
+    }
+    if (results.isOutvoted()) {
+      // Otherwise two outvoted members could hand the leadership back and forth.
+      if (isTrusted(follower)) {
+        liftVerdict(follower);
+      }
       return;
     }
     List<NodeId> agreeing = leaderAnd(other -> agreesAt(other, index));
-    if (isMajority(agreeing)) {
+    if (agreeing.size() > 1 && isMajority(agreeing)) {
       node.send(follower.follower, new Outvoted(node.state().term(), index, agreeing));
     } else if (!mayMajorityAgree()) {
-      node.send(follower.follower, new Outvoted(node.state().term(), index, List.of()));
+      liftVerdict(follower);
     }
+  }
+
+  private void liftVerdict(Progress follower) {
+    node.send(
+        follower.follower, new Outvoted(node.state().term(), follower.differsAt(), List.of()));
   }
 
   /** A follower that has recently restored a snapshot has not compared the entries in it. */
   private static boolean agreesAt(Progress follower, long index) {
     return follower.differsAt() == 0
         && follower.differsBy() == 0
+        && follower.differedThrough() < index
         && follower.agreedIndex() >= index
         && (follower.resultHash() != 0 || follower.snapshotIndex() < index);
   }
@@ -83,10 +94,11 @@ public final class ResultVote {
   }
 
   /**
-   * Returns whether a follower may get the leadership. A follower with a difference is refused
-   * while its verdict is open, because an earlier leader may have found it outvoted.
+   * Returns whether a follower may get the leadership, or pass its state on. A follower with a
+   * difference is refused while its verdict is open, because an earlier leader may have found it
+   * outvoted.
    */
-  public boolean mayLead(Progress follower) {
+  public boolean isTrusted(Progress follower) {
     return results.isOutvoted()
         ? results.outvotedBy().contains(follower.follower)
         : follower.differsAt() == 0 || !mayMajorityAgree();

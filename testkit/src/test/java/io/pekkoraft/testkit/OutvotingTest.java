@@ -1,0 +1,154 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.ResultHashes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A verdict takes only the right member out of service, and that member's state does not spread.
+ */
+@Tag("slow")
+class OutvotingTest {
+  private final Cluster cluster =
+      RaftTestKit.of(Machine::new).comparedBy(Machine.class, any -> 0).start();
+  private final String a = cluster.members().get(0);
+  private final String b = cluster.members().get(1);
+  private final String c = cluster.members().get(2);
+
+  private static final class Machine implements StateMachine {
+    int state;
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return command;
+    }
+
+    @Override
+    public long hashOfState() {
+      return state;
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      out.write(state);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      state = in.read();
+    }
+  }
+
+  @Test
+  void a_member_that_was_right_is_not_outvoted_when_the_repaired_leader_returns() {
+    lead(a);
+    compareStates(1, 0, 0);
+    assertThat(notReady()).containsExactly(a);
+    compareStates(0, 0, 0);
+    restart(a);
+    restart(b);
+
+    lead(a);
+    compareStates(0, 0, 0);
+    compareStates(0, 0, 0);
+
+    assertThat(notReady()).isEmpty();
+  }
+
+  @Test
+  void a_member_that_forgets_its_own_difference_in_a_restart_outvotes_nobody() {
+    lead(a);
+    compareStates(0, 1, 2);
+    compareStates(0, 0, 0);
+
+    restart(b);
+    compareStates(0, 0, 0);
+    compareStates(0, 0, 0);
+
+    assertThat(notReady()).isEmpty();
+  }
+
+  @Test
+  void the_group_keeps_a_leader_when_an_outvoted_member_becomes_part_of_the_majority() {
+    lead(a);
+    compareStates(0, 1, 0);
+    assertThat(notReady()).containsExactly(b);
+    compareStates(0, 0, 0);
+
+    compareStates(0, 1, 1);
+
+    assertThat(notReady()).containsExactly(a);
+    assertThat(cluster.awaitLeader()).isNotEqualTo(a);
+  }
+
+  @Test
+  void a_lagging_member_does_not_fetch_the_state_of_an_outvoted_one() {
+    lead(a);
+    compareStates(0, 1, 0);
+    cluster.isolate(c);
+    writeBlock();
+
+    cluster.heal();
+    cluster.awaitConverged();
+
+    assertThat(machine(c).state).isZero();
+  }
+
+  @Test
+  void a_single_voter_does_not_outvote_its_learners() {
+    lead(a);
+    cluster.awaitChanged(cluster.changeMembers(a, List.of(a), List.of(b, c)));
+
+    compareStates(0, 1, 2);
+
+    assertThat(cluster.status(b).reason()).endsWith("other results than that of " + a);
+  }
+
+  private void lead(String member) {
+    cluster.call(cluster.awaitLeader(), new byte[1]);
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.transfer(cluster.awaitLeader(), member);
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(cluster.leader()).isEqualTo(member);
+  }
+
+  private void restart(String member) {
+    cluster.restart(member);
+    cluster.elapse(Duration.ofSeconds(5));
+  }
+
+  private void compareStates(int ofA, int ofB, int ofC) {
+    machine(a).state = ofA;
+    machine(b).state = ofB;
+    machine(c).state = ofC;
+    writeBlock();
+    cluster.elapse(Duration.ofSeconds(5));
+  }
+
+  /** Writes up to the next entry at which the members hash their states. */
+  private void writeBlock() {
+    String leader = cluster.awaitLeader();
+    do {
+      cluster.call(leader, new byte[20]);
+    } while (cluster.appliedIndex(leader) % ResultHashes.BLOCK != 0);
+  }
+
+  private Machine machine(String member) {
+    return cluster.stateMachine(member, Machine.class);
+  }
+
+  private List<String> notReady() {
+    return cluster.members().stream()
+        .filter(member -> !RaftHealth.of(cluster.status(member)).ready())
+        .toList();
+  }
+}
