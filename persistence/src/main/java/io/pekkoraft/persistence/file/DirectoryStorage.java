@@ -13,6 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -158,14 +160,24 @@ public final class DirectoryStorage implements Storage {
     try (Stream<Path> all = Files.list(directory)) {
       files = all.sorted().toList();
     }
+    List<String> names = new ArrayList<>();
     for (Path file : files) {
       LinkRefusedException.require(file);
+      if (isFile(file) && !file.endsWith(DirectoryLock.FILE_NAME)) {
+        names.add(file.getFileName().toString());
+      }
     }
-    return files.stream()
-        .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-        .map(file -> file.getFileName().toString())
-        .filter(name -> !name.equals(DirectoryLock.FILE_NAME))
-        .toList();
+    return List.copyOf(names);
+  }
+
+  /** Unlike {@link Files#isRegularFile}, does not report an I/O error as a missing file. */
+  private static boolean isFile(Path path) throws IOException {
+    try {
+      return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+          .isRegularFile();
+    } catch (NoSuchFileException missing) {
+      return false;
+    }
   }
 
   @Override
@@ -217,7 +229,7 @@ public final class DirectoryStorage implements Storage {
       delete(name);
       return;
     }
-    try (RandomAccessFile unlinked = new RandomAccessFile(file.toFile(), "rw")) {
+    try (RandomAccessFile unlinked = LocalFile.open(file, true)) {
       delete(name);
       if (!readers.containsKey(name)) {
         syncDirectory(); // otherwise a crash could bring back a truncated file
@@ -280,7 +292,7 @@ public final class DirectoryStorage implements Storage {
 
   private Path existing(String name) throws IOException {
     Path file = resolve(name);
-    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+    if (!isFile(file)) {
       throw new NoSuchFileException(file.toString());
     }
     return file;

@@ -39,7 +39,7 @@ final class LocalFile implements StorageFile {
     }
   }
 
-  private static RandomAccessFile open(Path path, boolean writable) throws IOException {
+  static RandomAccessFile open(Path path, boolean writable) throws IOException {
     try {
       return new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
     } catch (FileNotFoundException anyError) {
@@ -61,15 +61,22 @@ final class LocalFile implements StorageFile {
 
   @Override
   public int read(long position, byte[] target, int offset, int length) throws IOException {
+    try {
+      return readOnce(position, target, offset, length);
+    } catch (IOException failed) {
+      if (position < 0 || !data.getFD().valid()) {
+        throw failed; // the disk is not at fault
+      }
+      FailedReads.Read again = () -> readOnce(position, target, offset, length);
+      return FailedReads.repeat(again, path, position, TransientIoException.PAUSE);
+    }
+  }
+
+  private int readOnce(long position, byte[] target, int offset, int length) throws IOException {
     data.seek(position);
     int read = 0;
     while (read < length) {
-      int count;
-      try {
-        count = data.read(target, offset + read, length - read);
-      } catch (IOException failed) {
-        throw new UnreadableBlockException(path.toString(), position + read, failed);
-      }
+      int count = data.read(target, offset + read, length - read);
       if (count < 0) {
         break;
       }

@@ -3,7 +3,7 @@ package io.pekkoraft.persistence.file;
 import java.io.IOException;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A read of an open file has failed. This counts as damage, like a wrong checksum. */
+/** A read keeps failing on a working disk. This counts as damage, like a wrong checksum. */
 @InternalApi
 public final class UnreadableBlockException extends IOException {
   private static final long serialVersionUID = 1;

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.FailedReads;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ final class CommitDirectories {
     for (String line : new String(record.get(0), UTF_8).lines().toList()) {
       Path file = directoryOf(last).resolve(line.substring(0, line.indexOf(' ')));
       // RocksDB would mistake a truncated manifest for an earlier, valid one.
-      if (!Files.exists(file) || !describe(file).equals(line)) {
+      if (Files.notExists(file) || !describe(file).equals(line)) {
         throw StoreErrors.damaged(root, root.relativize(file) + " is missing or changed", null);
       }
       try {
@@ -201,7 +202,9 @@ final class CommitDirectories {
     } catch (FileSystemException notOpened) {
       throw notOpened;
     } catch (IOException e) {
-      throw StoreErrors.damaged(root, root.relativize(file) + " cannot be read", e);
+      throw FailedReads.diskAcceptsWrites(root)
+          ? StoreErrors.damaged(root, root.relativize(file) + " cannot be read", e)
+          : StoreErrors.failed(root, e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.store;
 
 import io.pekkoraft.journal.store.StoreView.Visitor;
+import io.pekkoraft.persistence.file.FailedReads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -306,7 +307,8 @@ final class RocksDatabase implements AutoCloseable {
   private static IOException explain(RocksDBException e, Path store) {
     Status status = e.getStatus();
     if ((status != null && status.getCode() == Status.Code.Corruption)
-        || FAILED_READ.matcher(String.valueOf(e.getMessage())).find()) {
+        || (FAILED_READ.matcher(String.valueOf(e.getMessage())).find()
+            && FailedReads.diskAcceptsWrites(store))) {
       return StoreErrors.damaged(store, String.valueOf(e.getMessage()), e);
     }
     return status != null && status.getSubCode() == Status.SubCode.NoSpace

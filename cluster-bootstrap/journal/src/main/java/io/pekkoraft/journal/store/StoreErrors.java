@@ -14,7 +14,7 @@ final class StoreErrors {
     return new StoreDamagedException(
         ("The journal's store in %s is damaged: %s. Check the disk. The member replaces the store"
                 + " when another member has sent the state. If no other member has it,"
-                + " restore a backup.")
+                + " restart this member, and restore a backup if the damage remains.")
             .formatted(directory, detail),
         cause);
   }

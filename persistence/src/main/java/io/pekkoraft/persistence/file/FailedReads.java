@@ -1,0 +1,67 @@
+package io.pekkoraft.persistence.file;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Tells an unreadable block from an outage of the disk. Both fail a read with the same error. But
+ * an outage of shared storage hits all members at once, and they must not all give up their data.
+ */
+@InternalApi
+public final class FailedReads {
+  private static final int ATTEMPTS = 5;
+
+  /** A read that can be repeated. */
+  interface Read {
+    int run() throws IOException;
+  }
+
+  private FailedReads() {}
+
+  /**
+   * Repeats a read that has failed. Blocks.
+   *
+   * @throws TransientIoException if the disk does not accept writes either
+   * @throws UnreadableBlockException if the read keeps failing on a disk that works otherwise
+   */
+  static int repeat(Read read, Path file, long offset, Duration pause) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return read.run();
+      } catch (IOException failed) {
+        if (!diskAcceptsWrites(file.resolveSibling(".")) || !sleep(pause)) {
+          throw new TransientIoException(
+              "[%s] cannot be read: %s".formatted(file, failed.getMessage()), failed);
+        }
+        if (attempt == ATTEMPTS) {
+          throw new UnreadableBlockException(file.toString(), offset, failed);
+        }
+      }
+    }
+  }
+
+  /** Rewrites and flushes a directory's metadata, which needs neither a file nor free space. */
+  public static boolean diskAcceptsWrites(Path directory) {
+    try {
+      Files.setLastModifiedTime(directory, Files.getLastModifiedTime(directory));
+      DirectoryStorage.sync(directory);
+      return true;
+    } catch (IOException failed) {
+      return false;
+    }
+  }
+
+  /** Returns false if the thread is interrupted. */
+  private static boolean sleep(Duration pause) {
+    try {
+      Thread.sleep(pause.toMillis());
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}
