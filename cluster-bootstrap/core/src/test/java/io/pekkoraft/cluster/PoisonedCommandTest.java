@@ -10,6 +10,8 @@ import io.pekkoraft.api.StoppedApplying;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PoisonedCommandTest {
   @TempDir Path temp;
 
-  /** A faulty counter that throws on the command "thirteen", after it has changed its state. */
+  /** A faulty counter that throws on two commands, after it has changed its state. */
   private static final class ThrowingCounter implements StateMachine {
     private final Counter counter = new Counter();
 
@@ -35,6 +37,13 @@ class PoisonedCommandTest {
       byte[] result = counter.apply(index, command);
       if (new String(command, UTF_8).equals("thirteen")) {
         throw new IllegalStateException("no code for thirteen");
+      }
+      if (new String(command, UTF_8).equals("long name")) {
+        try {
+          Files.size(Path.of("x".repeat(5_000)));
+        } catch (IOException refused) {
+          throw new UncheckedIOException(refused);
+        }
       }
       return result;
     }
@@ -77,6 +86,22 @@ class PoisonedCommandTest {
             members.keySet().stream().allMatch(id -> status(id).stopped() != null)
                 && members.keySet().stream()
                     .anyMatch(id -> status(id).role() == RaftStatus.Role.LEADER));
+  }
+
+  @Test
+  void the_listener_is_told_of_a_command_that_fails_with_an_io_error() throws IOException {
+    try (Systems systems = new Systems(temp, "a")) {
+      CompletableFuture<OperatorException> told = new CompletableFuture<>();
+      start(systems, "a", told);
+      assertThat(Systems.count(member("a"), "one")).isEqualTo(1);
+      member("a").propose("long name".getBytes(UTF_8), Duration.ofSeconds(20));
+
+      OperatorException failure = told.orTimeout(20, TimeUnit.SECONDS).join();
+      assertThat(failure.getMessage())
+          .contains("FileSystemException", "poisoned-command.md")
+          .doesNotContain("do not skip");
+      assertThat(failure.takesPart()).isTrue();
+    }
   }
 
   @Test

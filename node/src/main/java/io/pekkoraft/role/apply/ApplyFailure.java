@@ -34,7 +34,7 @@ final class ApplyFailure {
 
   private static final String TRANSIENT_ADVICE =
       "this member goes on by itself when that error of its machine has passed. If the disk is"
-          + " full, free some space. The command is not at fault, so do not skip it";
+          + " full, free some space. ";
 
   /**
    * The maximum backoff after a transient error, in election timeouts. Retries back off because
@@ -161,7 +161,15 @@ final class ApplyFailure {
 
   private String advice(Throwable cause, boolean wasRestoring) {
     if (isTransient) {
-      return TRANSIENT_ADVICE;
+      // A command can make the application's own I/O fail, for example with an invalid file name.
+      boolean mayBeCommand =
+          !(wasRestoring
+              || cause instanceof LocalFailure
+              || cause instanceof StoreNotOpenedException);
+      return TRANSIENT_ADVICE
+          + (mayBeCommand
+              ? "If the command itself causes the error, see docs/operations/poisoned-command.md"
+              : "The command is not at fault, so do not skip it");
     }
     if (cause instanceof LocalFailure) {
       return LOCAL_ADVICE;

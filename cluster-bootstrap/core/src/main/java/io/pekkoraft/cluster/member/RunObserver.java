@@ -11,7 +11,6 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
-import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.IdentityRule;
@@ -150,7 +149,7 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
-    if (cause != null && !TransientIoException.isCauseOf(cause)) {
+    if (cause != null) {
       lifecycle.report(OperatorException.stoppedApplying(why.toString()));
     }
   }
