@@ -123,12 +123,8 @@ class ProceduresIT {
     follow("raft transfer b" + ASK);
     kill("b");
     add("2", "1+2");
-    // The command fails until the Cluster has removed b.
-    Waiting.await("raft health succeeds")
-        .untilAsserted(
-            () ->
-                assertThat(follow("raft health" + ASK))
-                    .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3"));
+    assertThat(follow("raft health" + ASK))
+        .contains("coordination: 2 of 3", "journal-3-of-4: 2 of 3");
   }
 
   private void start(String build, String ids, String listed) throws IOException {

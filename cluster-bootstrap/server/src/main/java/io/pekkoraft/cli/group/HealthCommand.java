@@ -104,6 +104,7 @@ public final class HealthCommand extends GroupCommand {
 
     problems.addAll(groups.problems());
     Map<String, Object> json = new Health(verdict, problems).fields();
+    json.put("writable", groups.verdict().writable()); // The other nodes can still write.
     json.putAll(moreFields);
     if (!nodes.rows().isEmpty()) {
       json.put("nodes", nodes.fields());

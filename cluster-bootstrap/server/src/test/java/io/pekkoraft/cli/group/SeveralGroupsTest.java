@@ -12,6 +12,7 @@ import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Consoles;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.HealthVerdict;
@@ -134,6 +135,18 @@ class SeveralGroupsTest {
     assertThat(lines())
         .startsWith("Entities cannot work on d. This affects 1 of 1 nodes.", "  d: it has no lease")
         .containsOnlyOnce("  b: its disk is low");
+  }
+
+  @Test
+  void a_node_that_cannot_work_leaves_the_groups_writable_in_the_json() {
+    var group =
+        new Health(new HealthVerdict(HealthVerdict.Level.HEALTHY, "Healthy", ""), List.of());
+    var node = new NodesHealth.Row("d", "d:1", NodesHealth.State.CANNOT_WORK, "it has no lease");
+    Consoles.useJson(console, new HealthCommand());
+    HealthCommand.report(console, Map.of("one", group), new NodesHealth(List.of(node)));
+    assertThat(lines().get(0))
+        .contains("\"level\":\"failing\"")
+        .doesNotContain("\"writable\":false");
   }
 
   private void group(String name, RequestFailedException... firstAnswers) {
