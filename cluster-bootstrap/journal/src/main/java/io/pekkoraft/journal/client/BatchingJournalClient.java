@@ -328,6 +328,11 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
+  public boolean hasTriedToWrite() {
+    return sender.hasTriedToWrite();
+  }
+
+  @Override
   public long failures(JournalRequestException.Reason reason) {
     return sender.failures(reason) + reader.failures(reason);
   }

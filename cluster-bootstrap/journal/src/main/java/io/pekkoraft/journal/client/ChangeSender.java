@@ -50,6 +50,7 @@ final class ChangeSender {
   private long bytesSinceCommand;
   private boolean isPaused;
   private boolean isTicking;
+  private boolean hasTriedToWrite;
   private @Nullable Outcome lastRefusal;
 
   ChangeSender(GroupLink link, JournalClientSettings settings, long bootId) {
@@ -68,6 +69,10 @@ final class ChangeSender {
 
   synchronized long waitingBytes() {
     return queue.bytes();
+  }
+
+  synchronized boolean hasTriedToWrite() {
+    return hasTriedToWrite;
   }
 
   synchronized long failures(Reason reason) {
@@ -143,6 +148,7 @@ final class ChangeSender {
         return CompletableFuture.failedFuture(refusal);
       }
       queue.add(change);
+      hasTriedToWrite = true;
       startsTicking = !isTicking;
       isTicking = true;
       bytesSinceCommand += change.operation.length;

@@ -173,6 +173,9 @@ public interface JournalClient extends AutoCloseable {
   /** Returns the size of the changes that have no answer yet. */
   long waitingBytes();
 
+  /** Returns whether this client has ever queued a change. */
+  boolean hasTriedToWrite();
+
   /** Returns how many changes and reads have failed for a reason. */
   long failures(JournalRequestException.Reason reason);
 

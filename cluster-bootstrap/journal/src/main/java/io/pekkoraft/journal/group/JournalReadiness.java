@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each replica that this node should have is ready.
  *   <li>Each partition has answered once since the start, and at least one works now. If all had to
  *       work, one failed partition would make every node unready.
- *   <li>No {@link WorkTrial} fails in a partition that this node stores.
+ *   <li>No {@link WorkTrial} fails to read a partition that this node stores.
  *   <li>No partition is locked by an import.
  * </ul>
  *
@@ -112,7 +112,8 @@ final class JournalReadiness {
   }
 
   private RaftHealth judge(List<RaftHealth> answers, boolean ignoresImport) {
-    if (!ignoresImport && locks.containsValue(MigrationLock.Mode.IMPORT)) {
+    boolean isImporting = locks.containsValue(MigrationLock.Mode.IMPORT);
+    if (isImporting && !ignoresImport) {
       return new RaftHealth(true, false, LOCKED);
     }
     boolean isAnyWorking = answers.stream().anyMatch(RaftHealth::ready);
@@ -125,7 +126,8 @@ final class JournalReadiness {
         all = all.and(new RaftHealth(true, false, partition.name() + " has not answered yet"));
       }
     }
-    return all.ready() ? ofTrials() : all;
+    // An import refuses the read of a trial too.
+    return all.ready() && !isImporting ? ofTrials() : all;
   }
 
   /** Reads the partition's lock, and completes with whether the partition works. */

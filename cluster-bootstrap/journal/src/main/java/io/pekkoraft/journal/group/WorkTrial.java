@@ -7,7 +7,7 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds out whether the entities of this process can use a partition. Thread-safe.
@@ -22,17 +22,19 @@ final class WorkTrial {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String ID = "(health)";
 
-  /** The number of intervals for which a refusal is reported. */
-  private static final int REFUSAL_INTERVALS = 15;
+  /** The number of intervals after which failed requests are forgotten. */
+  private static final int MEMORY_INTERVALS = 15;
+
+  /** The number of intervals with failed requests that counts as an overload, if trials succeed. */
+  private static final int OVERLOAD_INTERVALS = 5;
 
   private final String partition;
   private final JournalClient client;
   private long failures;
-  private long refusals;
-  private int refusalIntervalsLeft;
+  private final Streak refusals = new Streak();
+  private final Streak overloads = new Streak();
   private volatile boolean isUnderWay;
-  private volatile String failure = "";
-  private volatile boolean isRefused;
+  private volatile RaftHealth result = RaftHealth.GOOD;
 
   WorkTrial(String partition, JournalClient client) {
     this.partition = partition;
@@ -50,48 +52,100 @@ final class WorkTrial {
   }
 
   private void tick() {
-    long refused = client.failures(Reason.FULL) + client.failures(Reason.LOCKED);
-    refusalIntervalsLeft =
-        refused > refusals ? REFUSAL_INTERVALS : Math.max(0, refusalIntervalsLeft - 1);
-    refusals = refused;
-    isRefused = refusalIntervalsLeft > 0;
+    refusals.sample(client.failures(Reason.FULL) + client.failures(Reason.LOCKED));
+    if (isUnderWay) {
+      return;
+    }
+    boolean hasPassed = result.equals(RaftHealth.GOOD);
+    if (hasPassed) {
+      overloads.sample(client.failures(Reason.UNAVAILABLE) + client.failures(Reason.OVERLOADED));
+    }
 
     // With any other reason, the partition has answered, or the request was never sent.
     long failed = client.failures(Reason.UNAVAILABLE) + client.failures(Reason.INVALID);
-    if (!isUnderWay && (failed > failures || !failure.isEmpty())) {
+    if (failed > failures || !hasPassed) {
       failures = failed;
       isUnderWay = true;
       var unused =
           client
               .getState(ID)
-              .thenCompose(none -> client.advanceClockPast(0))
-              .whenComplete((done, thrown) -> end(thrown));
+              .thenCompose(none -> write())
+              .exceptionally(this::afterFailedRead)
+              .thenAccept(this::end);
     }
   }
 
-  private void end(@Nullable Throwable thrown) {
-    failure =
-        thrown == null
-            ? ""
-            : String.valueOf(Objects.requireNonNullElse(thrown.getCause(), thrown).getMessage());
+  /**
+   * Any command starts the partition's clock, after which an import cannot keep its offsets. So a
+   * process that has only read sends none.
+   */
+  private CompletableFuture<RaftHealth> write() {
+    return client.hasTriedToWrite()
+        ? client
+            .advanceClockPast(0)
+            .thenApply(done -> RaftHealth.GOOD)
+            .exceptionally(this::afterFailedWrite)
+        : CompletableFuture.completedFuture(RaftHealth.GOOD);
+  }
+
+  private RaftHealth afterFailedRead(Throwable thrown) {
+    return new RaftHealth(
+        true, false, partition + ": entities cannot recover or persist. " + messageOf(thrown));
+  }
+
+  /** The read has reached the leader, so another node would be no better off. */
+  private RaftHealth afterFailedWrite(Throwable thrown) {
+    return readyBut("answers reads, but writes fail. It may be overloaded. " + messageOf(thrown));
+  }
+
+  private static String messageOf(Throwable thrown) {
+    return String.valueOf(Objects.requireNonNullElse(thrown.getCause(), thrown).getMessage());
+  }
+
+  private void end(RaftHealth found) {
+    result = found;
     isUnderWay = false;
   }
 
   /**
-   * Returns the result of the latest trial. A full or locked partition refuses all nodes alike and
-   * still serves reads, so it only gives a reason.
+   * Returns the result of the latest trial. A full, locked or overloaded partition affects all
+   * nodes alike and still serves some requests, so the node stays ready.
    */
   RaftHealth health() {
-    String why = failure;
-    if (!why.isEmpty()) {
-      return new RaftHealth(
-          true, false, partition + ": entities cannot recover or persist. " + why);
+    RaftHealth latest = result;
+    if (!latest.equals(RaftHealth.GOOD)) {
+      return latest;
     }
-    return isRefused
-        ? new RaftHealth(
-            true,
-            true,
-            partition + " refuses writes, because its disks are full or a migration has locked it")
+    if (refusals.length() > 0) {
+      return readyBut("refuses writes, because its disks are full or a migration has locked it");
+    }
+    return overloads.length() >= OVERLOAD_INTERVALS
+        ? readyBut("answers, but requests keep failing. It may be overloaded: see this node's log")
         : RaftHealth.GOOD;
+  }
+
+  private RaftHealth readyBut(String problem) {
+    return new RaftHealth(true, true, partition + " " + problem);
+  }
+
+  /** Counts the intervals in which a counter has grown, and starts again after a quiet period. */
+  private static final class Streak {
+    private long last;
+    private int intervalsLeft;
+    private int length;
+
+    synchronized void sample(long counter) {
+      if (counter > last) {
+        length++;
+        intervalsLeft = MEMORY_INTERVALS;
+      } else if (length > 0 && --intervalsLeft == 0) {
+        length = 0;
+      }
+      last = counter;
+    }
+
+    synchronized int length() {
+      return length;
+    }
   }
 }

@@ -11,20 +11,19 @@ import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
-import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorRefWithCell;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.InternalActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** The health of a node follows the success of its requests, while its member looks healthy. */
 @ExtendWith(QuietLog.class)
@@ -33,15 +32,14 @@ class FailingWorkTest {
 
   private final SimulatedEntities entities =
       SimulatedEntities.start(
-          KIT.config("pekko-raft.request-timeout = 2 s\n" + SimulatedEntities.INCLUDE));
+          KIT.config(
+              "pekko-raft.request-timeout = 2 s\npekko-raft.max-command-bytes = 32 KiB\n"
+                  + SimulatedEntities.INCLUDE));
   private final ApplicationCluster cluster = entities.cluster();
 
   @BeforeEach
   void awaitReady() {
-    for (String node : cluster.names()) {
-      entities.awaitReady(node);
-      entities.await(entities.diary(node, node).append("first"));
-    }
+    cluster.names().forEach(entities::awaitReady);
   }
 
   @AfterEach
@@ -54,28 +52,21 @@ class FailingWorkTest {
   }
 
   private void hangReads() {
-    forEachReader(InternalActorRef::suspend);
+    cluster
+        .names()
+        .forEach(
+            node -> cluster.machine(node).run(() -> StoreReaders.suspend(cluster.system(node))));
   }
 
   private void resumeReads() {
-    forEachReader(reader -> reader.resume(null));
+    cluster
+        .names()
+        .forEach(
+            node -> cluster.machine(node).run(() -> StoreReaders.resume(cluster.system(node))));
   }
 
-  /** Each member has an actor that reads its store, and keeps applying commands without it. */
-  private void forEachReader(Consumer<InternalActorRef> action) {
-    for (String node : cluster.names()) {
-      ActorRef root = ((ExtendedActorSystem) cluster.system(node).classicSystem()).systemGuardian();
-      cluster.machine(node).run(() -> forEachReader(root, action));
-    }
-  }
-
-  private static void forEachReader(ActorRef actor, Consumer<InternalActorRef> action) {
-    if (actor.path().name().equals("reader")) {
-      action.accept((InternalActorRef) actor);
-    } else if (actor instanceof ActorRefWithCell parent) {
-      CollectionConverters.asJavaCollection(parent.children())
-          .forEach(child -> forEachReader(child, action));
-    }
+  private JournalClient client(String node) {
+    return cluster.on(node, system -> JournalGroup.of(system).clients().of("x"));
   }
 
   private void failAt(String node) {
@@ -125,7 +116,8 @@ class FailingWorkTest {
   void an_entity_that_keeps_sending_invalid_requests_leaves_the_node_ready_across_an_election() {
     String leader = entities.leader();
     String node = cluster.others(leader).get(0);
-    JournalClient client = cluster.on(node, system -> JournalGroup.of(system).clients().of("x"));
+    JournalClient client = client(node);
+    entities.await(entities.diary(node, node).append("first"));
     cluster.crash(leader);
     for (int i = 0; i < 20; i++) {
       var unused = cluster.on(node, system -> client.open("x".repeat(100_000)));
@@ -137,11 +129,61 @@ class FailingWorkTest {
   }
 
   @Test
+  void an_overload_is_reported_but_leaves_the_node_ready() {
+    String node = entities.leader();
+    JournalClient client = client(node);
+    Duration flush = Duration.ofMillis(200);
+    cluster.names().forEach(one -> cluster.machine(one).disk().setLatency(flush, flush));
+    var value = new SerializedValue(4, "", new byte[20_000]);
+    JournalGroup journal = JournalGroup.of(cluster.system(node));
+    for (int i = 0; i < 400 && journal.obstacle().isEmpty(); i++) {
+      String id = "state" + i;
+      var unused = cluster.on(node, system -> client.upsertState(id, 1, value, ""));
+      cluster.elapse(Duration.ofMillis(40));
+    }
+    assertThat(journal.obstacle()).contains("overloaded");
+    assertThat(health(node)).matches(RaftHealth::ready);
+
+    cluster.await(
+        "the backlog has gone", SimulatedEntities.LIMIT, () -> journal.obstacle().isEmpty());
+  }
+
+  @Test
+  void a_failed_read_does_not_start_the_clock_of_a_journal_that_awaits_an_import() {
+    long before = lastStamp();
+    hangReads();
+    failAt("a");
+    resumeReads();
+    cluster.elapse(Duration.ofSeconds(3));
+    assertThat(lastStamp()).isEqualTo(before);
+  }
+
+  @Test
+  void a_read_that_an_import_has_refused_does_not_keep_the_import_from_resuming() {
+    JournalClient client = client("a");
+    var lock = new MigrationOperation.ChangeLock(0, MigrationLock.Mode.IMPORT, "source");
+    entities.await(cluster.on("a", system -> client.migrate(lock)));
+    var unused = cluster.on("a", system -> client.getState("x"));
+    cluster.elapse(Duration.ofSeconds(4));
+    assertThat(health("a").reason()).contains("locked by an import");
+    entities.awaitReady("a");
+  }
+
+  private long lastStamp() {
+    JournalClient client = client("a");
+    var page =
+        cluster.on("a", system -> client.read(new PageQuery.LastStamp(), FieldInput::getFlag));
+    return entities.await(page).last();
+  }
+
+  @Test
   void a_full_journal_is_reported_but_leaves_the_node_ready_for_reads_and_deletions() {
     cluster.names().forEach(node -> cluster.machine(node).disk().setUsable(1L << 30));
     cluster.elapse(Duration.ofSeconds(3));
     failAt("a");
-    cluster.elapse(Duration.ofSeconds(2));
+    JournalClient client = client("a");
+    var unused = cluster.on("a", system -> client.open("x".repeat(100_000))); // starts a trial
+    cluster.elapse(Duration.ofSeconds(4));
     assertThat(health("a").ready()).isTrue();
     assertThat(health("a").reason()).contains("refuses writes");
 
