@@ -87,7 +87,8 @@ final class Catalog {
 
   /** Each of these may add a round at the end of a run that has the journal. */
   static final List<Operation> JOURNAL_OPERATIONS =
-      List.of(new ErasureOperation(), new ProjectionControlOperation());
+      List.of(
+          new ErasureOperation(), new ProjectionControlOperation(), new HangingReadsOperation());
 
   /** Any run may end with a round of this operation. */
   static final Operation LAST_OPERATION = new TransientErrorsOperation();

@@ -51,7 +51,7 @@ enum Invariant {
   BACKUP_IS_COMPLETE("a backup has all confirmed writes"),
   BACKUPS_SURVIVE("backups of another group are left alone"),
   READY_IS_CURRENT("a ready process is up to date"),
-  HEALTH_TELLS("if a node's entities keep failing without a fault, its health says so"),
+  HEALTH_TELLS("health reports entities that keep failing"),
   LED_WITHOUT_REQUEST("an idle group gets a leader without a request"),
   TIMERS_FIRE("a timer fires without a request"),
   IDLE_GROUPS_SLEEP("an idle group falls asleep"),
