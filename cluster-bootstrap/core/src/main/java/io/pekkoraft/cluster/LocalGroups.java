@@ -49,7 +49,7 @@ public final class LocalGroups {
   /** The error message about another process with this node's id, or null if none is known. */
   private @Nullable String duplicateProcess;
 
-  LocalGroups(ProcessContext here, @Nullable DataDirectory data) {
+  LocalGroups(ProcessContext here, @Nullable DataDirectory data, @Nullable RestoreCheck check) {
     this.here = here;
     this.data = data;
     this.diskSpace =
@@ -61,9 +61,7 @@ public final class LocalGroups {
                 TimeAndChance.of(here.system())::monotonicNanos);
     this.deletions = data == null ? null : new GroupDeletions(here, data);
     this.restoreRefusal =
-        data == null
-            ? CompletableFuture.completedFuture(Optional.empty())
-            : RestoreCheck.begin(here, data);
+        check == null ? CompletableFuture.completedFuture(Optional.empty()) : check.refusal();
   }
 
   /** Null in a client. */

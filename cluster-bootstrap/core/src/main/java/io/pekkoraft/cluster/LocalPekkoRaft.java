@@ -85,6 +85,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   /** Null in a client, which is ready without any group. */
   private final @Nullable AwaitedGroups awaited;
 
+  private final @Nullable RestoreCheck restoreCheck;
   private final LocalGroups groups;
   private final CoordinationGroup coordination;
   private final GroupForming forming;
@@ -113,7 +114,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             joins(system),
             members -> admit(addresses.get(), members),
             () -> isEnding);
-    groups = new LocalGroups(here, data);
+    restoreCheck = data == null ? null : RestoreCheck.begin(here, data);
+    groups = new LocalGroups(here, data, restoreCheck);
     forming = new GroupForming(here, groups);
     coordination = new CoordinationGroup(here, groups);
 
@@ -288,8 +290,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         addresses.askInterval());
   }
 
-  private static void admit(
-      @Nullable ActorRef<AddressActor.Command> addresses, Configuration members) {
+  private void admit(@Nullable ActorRef<AddressActor.Command> addresses, Configuration members) {
+    if (restoreCheck != null) {
+      restoreCheck.onMembers(members);
+    }
     if (addresses != null) {
       AddressActor.admit(
           addresses,
@@ -302,6 +306,13 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
     AddressListener(@Nullable DataDirectory data) {
       file = data == null ? null : new AddressFile(data.files());
+    }
+
+    @Override
+    public void foundProcesses() {
+      if (restoreCheck != null) {
+        restoreCheck.onProcessesFound();
+      }
     }
 
     @Override

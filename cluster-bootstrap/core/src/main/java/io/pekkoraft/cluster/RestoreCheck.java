@@ -2,12 +2,14 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.transport.Transport;
@@ -21,6 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * abandon their epoch as soon as they hear of a later one. So before such a node starts any member,
  * it asks the other processes for their status, which tells them nothing of its epoch.
  *
- * <p>Silence permits the start, because the other nodes may be lost. The wait is counted in rounds,
- * so that a stall of this process does not shorten it.
+ * <p>Silence permits the start, because the other nodes may be lost. But the cause may also be a
+ * wrong certificate or address here, so each later start asks again until another node has joined.
+ * The wait is counted in rounds, so that a stall of this process does not shorten it.
  */
 final class RestoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
@@ -42,20 +47,27 @@ final class RestoreCheck {
   /** The wait for silent nodes. The first requests of the application outlast it by default. */
   private static final int MOST_ROUNDS = 14;
 
+  /** The additional wait until Pekko Discovery or Cluster first names any process. */
+  private static final int MOST_LOOKUP_ROUNDS = 120;
+
   /** Limits the questions to a process with thousands of groups. One working group is enough. */
   private static final int MOST_GROUPS = 100;
 
   private final ProcessContext here;
+  private final LocalNode owner;
   private final RestoreMark mark;
+  private final AtomicBoolean isMarked = new AtomicBoolean(true);
   private final Map<String, Identity> restored = new HashMap<>();
   private final CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
 
   private final Set<String> answered = new HashSet<>();
   private final Map<GroupIdentity, Set<NodeId>> running = new HashMap<>();
   private Optional<String> finding = Optional.empty();
+  private int lookupRoundsLeft = MOST_LOOKUP_ROUNDS;
 
   private RestoreCheck(ProcessContext here, DataDirectory data, RestoreMark mark) {
     this.here = here;
+    this.owner = data.owner();
     this.mark = mark;
     data.groups().forEach(group -> restored.put(group, data.identity(group)));
   }
@@ -63,19 +75,37 @@ final class RestoreCheck {
   /**
    * Begins the check if the directory needs it. Blocks.
    *
-   * @return a future with the reason why no member may start, if there is one
+   * @return null if it needs none
    * @throws OperatorException if an earlier start was refused
    */
-  static CompletableFuture<Optional<String>> begin(ProcessContext here, DataDirectory data) {
+  static @Nullable RestoreCheck begin(ProcessContext here, DataDirectory data) {
     RestoreMark mark = new RestoreMark(data);
     if (!mark.isSet()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+      return null;
     }
     LOG.info(
         "this node was restored or recovered, and asks whether its groups still run elsewhere");
     RestoreCheck check = new RestoreCheck(here, data, mark);
     check.schedule(1);
-    return check.refusal;
+    return check;
+  }
+
+  /** Returns a future with the reason why no member may start, if there is one. */
+  CompletableFuture<Optional<String>> refusal() {
+    return refusal;
+  }
+
+  synchronized void onProcessesFound() {
+    lookupRoundsLeft = 0;
+  }
+
+  /** Removes the mark if another node has joined. Configurations of earlier epochs do not count. */
+  void onMembers(Configuration members) {
+    if (members.has(owner.id(), owner.incarnation())
+        && members.members().stream().anyMatch(it -> it.hasJoined() && !it.id().equals(owner.id()))
+        && !here.isEnding().getAsBoolean()) {
+      here.mayBlock().execute(() -> store(false));
+    }
   }
 
   private void schedule(int round) {
@@ -90,19 +120,29 @@ final class RestoreCheck {
     Set<String> others = new TreeSet<>(here.book().addresses().values());
     others.addAll(Transport.of(here.system()).connected());
     others.remove(here.address());
-    if (isDecided(round, others)) {
-      end(finding());
-    } else {
+    boolean haveAllAnswered = haveAllAnswered(others);
+    Optional<String> found = finding();
+    if (found.isEmpty() && round < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS)) {
       others.forEach(this::survey);
-      schedule(round + 1);
+      schedule(waitsForLookup() ? round : round + 1);
+      return;
     }
+    if (found.isPresent() || haveAllAnswered) {
+      store(found.isPresent());
+    }
+    refusal.complete(found.map(mark::refusal));
   }
 
-  private synchronized boolean isDecided(int round, Set<String> others) {
-    boolean haveAllAnswered =
-        answered.containsAll(others)
-            && here.book().addresses().keySet().containsAll(here.list().ids());
-    return finding.isPresent() || round >= (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS);
+  private synchronized boolean haveAllAnswered(Set<String> others) {
+    return answered.containsAll(others) && knowsListedNodes();
+  }
+
+  private synchronized boolean waitsForLookup() {
+    return !knowsListedNodes() && lookupRoundsLeft-- > 0;
+  }
+
+  private boolean knowsListedNodes() {
+    return here.book().addresses().keySet().containsAll(here.list().ids());
   }
 
   private synchronized Optional<String> finding() {
@@ -164,19 +204,18 @@ final class RestoreCheck {
         && !status.configuration().has(own.node(), own.incarnation());
   }
 
-  private void end(Optional<String> found) {
+  private void store(boolean isRefused) {
     try {
-      if (found.isPresent()) {
+      if (isRefused) {
         mark.refuse();
-      } else {
+      } else if (isMarked.getAndSet(false)) {
         mark.remove();
       }
     } catch (IOException failed) {
       LOG.warn(
           "the file {} cannot be changed, so the next start asks again: {}",
-          RestoreMark.NAME,
+          isRefused ? RestoreMark.REFUSED : RestoreMark.NAME,
           failed.toString());
     }
-    refusal.complete(found.map(mark::refusal));
   }
 }

@@ -48,12 +48,23 @@ public final class Backup {
 
   /** Restores the group under a different cluster name. */
   void restoreAt(String process, String id, String name) {
+    restore(process, id, name, false);
+  }
+
+  /** Restores the group as the tool does, so that the node first asks the others. */
+  void restoreWithCheckAt(String process, String id) {
+    restore(process, id, "", true);
+  }
+
+  private void restore(String process, String id, String name, boolean checks) {
     try {
       Path disk = Files.createTempDirectory(directory, "restored");
       Instant time = Instant.parse("2026-01-01T00:00:00Z").plus(cluster.now());
       BackedUpGroups.of(List.of(file), unusable -> {})
           .restore(NodeId.of(id), name, disk.resolve("data"), false, new Random(1)::nextLong, time);
-      Files.delete(disk.resolve("data").resolve(RestoreMark.NAME));
+      if (!checks) {
+        Files.delete(disk.resolve("data").resolve(RestoreMark.NAME));
+      }
       cluster.machine(process).disk().putBack(Disk.Copy.readFrom(disk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -69,6 +69,9 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   /** Receives the actor's findings. It is called by the actor, and may block on disk I/O. */
   public interface Listener {
 
+    /** Called when a lookup has returned new addresses, which may include this process's own. */
+    void foundProcesses();
+
     /** Called when the address book has changed. */
     void learnt(Map<NodeId, String> addresses);
 
@@ -168,6 +171,9 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     news.removeAll(found);
     found = looked.addresses();
     news.forEach(this::ask);
+    if (!news.isEmpty()) {
+      listener.foundProcesses();
+    }
     return this;
   }
 

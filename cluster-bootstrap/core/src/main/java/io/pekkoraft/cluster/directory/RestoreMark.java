@@ -5,9 +5,9 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * The marker file of a data directory that a restore or a recovery has written, and whose groups
- * have not run yet. The node deletes it at its first start, or renames it if the groups that it
- * would replace are still running. All methods block.
+ * The marker files of a data directory that a restore or a recovery has written. The first stays
+ * until the node has reached the other nodes. The second is added if the groups that it would
+ * replace are still running there. All methods block.
  */
 public final class RestoreMark {
   public static final String NAME = "RESTORED";
@@ -21,9 +21,10 @@ public final class RestoreMark {
     this.files = data.files();
   }
 
-  /** Marks a directory that {@link DirectoryRewrite} is writing, and will sync. */
+  /** Marks a directory that {@link DirectoryRewrite} is writing. */
   public void set() throws IOException {
     files.create(NAME).close();
+    files.syncDirectory();
   }
 
   /**
@@ -33,7 +34,7 @@ public final class RestoreMark {
     try {
       if (files.list().contains(REFUSED)) {
         throw OperatorException.refused(
-            refusal("the groups were still running on other nodes at its first start"));
+            refusal("the groups were still running on other nodes at an earlier start"));
       }
       return files.list().contains(NAME);
     } catch (IOException failed) {
@@ -48,19 +49,20 @@ public final class RestoreMark {
 
   /**
    * Refuses all later starts. A supervisor would otherwise restart the node until the others happen
-   * to be away.
+   * to be away. If the operator deletes the refusal, the node asks again.
    */
   public void refuse() throws IOException {
-    files.rename(NAME, REFUSED);
+    files.create(REFUSED).close();
     files.syncDirectory();
   }
 
   /** Returns the message for the operator. */
   public String refusal(String finding) {
     return ("the data directory %s was restored or recovered, but %s. This node takes no part,"
-            + " because it would discard their later writes. To keep those, move this directory"
-            + " aside, and let the node join with an empty data directory. To discard them, stop"
-            + " all nodes, give the others empty data directories, and delete the file %s")
+            + " because it would discard their later writes. To go on with their data, move this"
+            + " directory aside, and let the node join with an empty data directory. To go on with"
+            + " this node's data, stop all nodes, give the others empty data directories, and"
+            + " delete the file %s")
         .formatted(data.path(), finding, data.path().resolve(REFUSED));
   }
 }

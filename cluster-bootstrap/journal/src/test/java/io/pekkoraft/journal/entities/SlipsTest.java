@@ -111,7 +111,54 @@ class SlipsTest {
     assertIsRefused("c");
     cluster.names().forEach(cluster::losePower);
 
-    assertThatThrownBy(() -> cluster.start("c")).hasStackTraceContaining("at its first start");
+    assertThatThrownBy(() -> cluster.start("c")).hasStackTraceContaining("at an earlier start");
+  }
+
+  @Test
+  void the_refusal_is_deleted_while_the_others_still_work() throws IOException {
+    restore("c");
+    assertIsRefused("c");
+    cluster.crash("c");
+    Path data = tools.export("c");
+    Files.delete(data.resolve(RestoreMark.REFUSED));
+    tools.install("c", data);
+
+    assertIsRefused("c");
+
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  /** A rebuilt machine may first have a wrong certificate, or wrong addresses in its list. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_node_reaches_the_others_only_at_its_second_start(boolean recovers) throws IOException {
+    cluster.crash("c");
+    if (recovers) {
+      tools.recoverAll("c");
+    } else {
+      tools.restore("c", backups);
+    }
+    cluster.isolate("c");
+    start("c");
+    cluster.crash("c");
+    cluster.elapse(LONGER_THAN_CHECK);
+    cluster.heal();
+
+    assertIsRefused("c");
+
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  @Test
+  void a_restored_node_stops_asking_once_another_has_joined_it() throws IOException {
+    cluster.names().forEach(cluster::crash);
+    tools.restore("a", backups);
+    start("a");
+    startEmpty("b");
+    cluster.elapse(Duration.ofSeconds(2));
+    cluster.crash("a");
+
+    assertThat(tools.export("a").resolve(RestoreMark.NAME)).doesNotExist();
   }
 
   @Test
