@@ -202,7 +202,8 @@ public final class JournalGroup implements SystemService {
 
   @Override
   public String obstacle() {
-    return readiness.obstacle();
+    String ofPartitions = readiness.obstacle();
+    return ofPartitions.isEmpty() ? FailingEntities.of(here.system()).obstacle() : ofPartitions;
   }
 
   /** Returns the partition whose group has this name. */

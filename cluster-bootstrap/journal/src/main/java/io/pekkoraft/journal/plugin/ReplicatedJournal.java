@@ -5,6 +5,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.group.FailingEntities;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
@@ -52,6 +53,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final SkippedNumbers skipped = new SkippedNumbers();
   private final RecoveringActors recovering;
   private final Turns turns;
+  private final FailingEntities failing;
   private final DirectReplies replies;
   private final Optional<OperatorException> refusal;
 
@@ -77,6 +79,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.recovering =
         new RecoveringActors(
             system, context().dispatcher(), config.getDuration("recovery-event-timeout"));
+    this.failing = FailingEntities.of(system);
     this.turns = new Turns(context().dispatcher());
     this.replies = new DirectReplies(self(), config);
     this.refusal = CopiedSection.refusal(classic, config, path);
@@ -144,6 +147,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       for (PersistentEnvelope envelope : CollectionConverters.asJava(batch)) {
         if (envelope instanceof AtomicWrite write) {
           skip(write, follows(write));
+          failing.note(write.persistenceId());
         }
       }
       throw byAdapter;
@@ -212,6 +216,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       writes.add(write.persistenceId(), follows, events);
       return Optional.empty();
     } catch (RuntimeException thrown) {
+      if (accepted.events().stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
+        failing.note(write.persistenceId());
+      }
       Throwable cause = ScalaFutures.cause(thrown);
       if (cause instanceof JournalRequestException late
           && late.reason() == JournalRequestException.Reason.UNAVAILABLE) {
@@ -284,7 +291,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
                 persistenceId,
                 to,
                 snapshots,
-                event -> conversion.toPersistent(persistenceId, event).thenAccept(receiver),
+                event ->
+                    failing.watch(
+                        persistenceId,
+                        conversion.toPersistent(persistenceId, event).thenAccept(receiver)),
                 recovering.take(persistenceId))
             .start(from, max));
   }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.FoundSnapshot;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.FailingEntities;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
@@ -31,7 +32,11 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   private final Executor loads;
   private final LoadedSnapshots loaded;
   private final Turns turns;
+  private final FailingEntities failing;
   private final Optional<OperatorException> refusal;
+
+  /** Whether an entity recovers from its events if its snapshot cannot be read. */
+  private final boolean isOptional;
 
   /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
   public ReplicatedSnapshotStore(Config config, String path) {
@@ -40,8 +45,10 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
     this.payloads = new Payloads(classic);
     this.loads = classic.dispatchers().lookup(config.getString("load-dispatcher"));
     this.loaded = LoadedSnapshots.of(system);
+    this.failing = FailingEntities.of(system);
     this.turns = new Turns(context().dispatcher());
     this.refusal = CopiedSection.refusal(classic, config, path);
+    this.isOptional = config.getBoolean("snapshot-is-optional");
   }
 
   private JournalClient client(String persistenceId) {
@@ -87,7 +94,8 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     EntitySnapshot stored = found.get().snapshot();
-    return convert(id, stored)
+    CompletableFuture<SelectedSnapshot> converted = convert(id, stored);
+    return (isOptional ? converted : failing.watch(id, converted))
         .thenApply(
             selected -> {
               loaded.add(id, stored.sequenceNr(), wanted, found.get().epoch());
@@ -134,7 +142,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
         criteria.maxTimestamp());
   }
 
-  private CompletionStage<SelectedSnapshot> convert(String id, EntitySnapshot stored) {
+  private CompletableFuture<SelectedSnapshot> convert(String id, EntitySnapshot stored) {
     return payloads
         .deserialize(stored.payload())
         .thenCombine(

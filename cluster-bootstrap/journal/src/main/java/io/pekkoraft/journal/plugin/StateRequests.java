@@ -5,6 +5,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.group.FailingEntities;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
@@ -37,12 +38,14 @@ final class StateRequests<A> {
   private final Completions completions;
 
   private final Turns turns;
+  private final FailingEntities failing;
   private final FailedDeletions failedDeletions = new FailedDeletions();
 
   StateRequests(ExtendedActorSystem classic) {
     this.system = Adapter.toTyped(classic);
     this.payloads = new Payloads(classic);
     this.completions = Completions.of(system);
+    this.failing = FailingEntities.of(system);
     this.turns = new Turns(completions.executor());
   }
 
@@ -106,8 +109,8 @@ final class StateRequests<A> {
     SerializedValue value = state.value();
     return value == null
         ? withoutValue(state.revision())
-        : payloads
-            .deserialize(value)
+        : failing
+            .watch(state.persistenceId(), payloads.deserialize(value))
             .thenApply(it -> new GetObjectResult<>(Optional.ofNullable((A) it), state.revision()));
   }
 
@@ -119,7 +122,7 @@ final class StateRequests<A> {
     CompletionStage<Void> stored =
         turns.send(
             id,
-            payloads.serialize(value),
+            failing.watch(id, payloads.serialize(value)),
             bytes -> clientForChange(id, revision).upsertState(id, revision, bytes, tag));
     return completions.handOver(stored.thenApply(nothing -> Done.done()));
   }
