@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * An operator leaves out a step of a procedure, does it twice, does it on the wrong node, or
  * interrupts it. Each partition has the event 1, which is in the backup, and the later event 2.
- * {@code CartsSlipsIT} has the slips that need real processes.
+ * {@link RolloutSlipsTest} has the slips of upgrades and moves, and {@code CartsSlipsIT} has those
+ * that need real processes.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -293,7 +294,12 @@ class SlipsTest {
 
   private void assertIsRefused(String id) {
     cluster.start(id);
-    cluster.elapse(LONGER_THAN_CHECK);
+    Duration end = cluster.now().plus(LONGER_THAN_CHECK);
+    while (!health(id).reason().contains("is still running on")
+        && cluster.now().compareTo(end) < 0) {
+      cluster.elapse(Duration.ofMillis(500));
+    }
+    cluster.elapse(Duration.ofSeconds(2)); // A member that started anyway would reach the others.
     assertThat(health(id).ready()).isFalse();
     assertThat(health(id).reason()).contains("is still running on", "empty data directory");
   }
