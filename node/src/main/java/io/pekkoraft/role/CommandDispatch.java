@@ -2,11 +2,14 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.HoldWrites;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.snapshot.NoRoomException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Routes each message of the member's actor to its handler. Messages that all roles handle alike go
@@ -181,7 +184,12 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onProposals(NodeCommand.Proposals proposals) {
-    role.onRequests(proposals.requests());
+    List<ClientRequest> requests = proposals.requests();
+    if (subsystems.applying.stopped() != null) { // The leader does not know why a follower stopped.
+      requests = new ArrayList<>(requests);
+      requests.removeIf(subsystems.applying::rejectsSkip);
+    }
+    role.onRequests(requests);
     return role;
   }
 

@@ -10,6 +10,7 @@ import static io.pekkoraft.role.replication.ReplicationTest.heartbeatReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.LocalFailure;
@@ -18,6 +19,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -144,6 +146,50 @@ class SkippedCommandTest {
     List<String> reasons = new ArrayList<>();
     node.deliver(new NodeCommand.GetStatus(status -> reasons.add(status.reason())));
     assertThat(reasons.get(0)).contains("do not skip it").doesNotContain("RaftGroup.skip");
+  }
+
+  private static final class StoreFull extends IOException implements LocalFailure {
+    private static final long serialVersionUID = 1;
+
+    StoreFull() {
+      super("No space left on device");
+    }
+  }
+
+  private static List<Outcome> skipAfter(Throwable failure, RoleUnderTest node) {
+    node.deliver(new NodeCommand.StateMachineFailed(3, failure));
+    byte[] entry = new SkippedEntry(3, node.state().log().hashAt(3)).toPayload();
+    var request = new OutcomeTest.Request(LogEntry.Kind.SKIP, entry, 0);
+    node.deliver(new NodeCommand.Proposals(List.of(request)));
+    return request.outcomes;
+  }
+
+  private static RoleUnderTest leadingWithCommand() {
+    RoleUnderTest leader = leading();
+    OutcomeTest.propose(leader, 1);
+    accept(leader, B);
+    leader.persistAll();
+    leader.from(B, heartbeatReply(2, leader.ports.now, 3, 3));
+    return leader;
+  }
+
+  @Test
+  void a_member_whose_store_is_full_rejects_the_skip_of_that_command() {
+    for (RoleUnderTest node : List.of(applying(), leadingWithCommand())) {
+      assertThat(skipAfter(new StoreFull(), node))
+          .singleElement()
+          .isInstanceOf(Outcome.Rejected.class)
+          .asString()
+          .contains("free some space", "do not skip it");
+      assertThat(node.state().log().skips()).isEmpty();
+    }
+  }
+
+  @Test
+  void a_command_that_may_itself_fill_the_disk_can_be_skipped() {
+    RoleUnderTest leader = leadingWithCommand();
+    assertThat(skipAfter(new IOException("No space left on device"), leader)).isEmpty();
+    assertThat(leader.state().log().skips()).hasSize(1);
   }
 
   @Test

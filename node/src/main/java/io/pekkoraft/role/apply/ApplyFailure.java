@@ -1,5 +1,6 @@
 package io.pekkoraft.role.apply;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
@@ -8,6 +9,7 @@ import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
+import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.rules.ApplyRule;
@@ -64,6 +66,9 @@ final class ApplyFailure {
   private boolean isTransient;
   private long retryPauseNanos;
 
+  /** A command can make the application's own I/O fail, for example with an invalid file name. */
+  private boolean mayBeCommand;
+
   ApplyFailure(NodeContext node) {
     this.node = node;
   }
@@ -92,6 +97,19 @@ final class ApplyFailure {
         && !needsOperator
         && !isTransient
         && (awaitsStateAt > 0 || stopped.index() > base);
+  }
+
+  /** Rejects a request to skip the command at which a transient error has stopped this member. */
+  boolean rejectsSkip(ClientRequest request) {
+    if (stopped == null
+        || !isTransient
+        || mayBeCommand
+        || request.kind() != LogEntry.Kind.SKIP
+        || SkippedEntry.ofPayload(request.command()).index() != stopped.index()) {
+      return false;
+    }
+    request.complete(new Outcome.Rejected("on " + node.self() + ", " + stopped));
+    return true;
   }
 
   /** Returns whether it is time to retry after a transient error. */
@@ -143,6 +161,10 @@ final class ApplyFailure {
     isTransient = TransientIoException.isCauseOf(cause) && !(cause instanceof StateLostException);
     if (isTransient) {
       retryPauseNanos = nextRetryPauseNanos();
+      mayBeCommand =
+          !(index == base
+              || cause instanceof LocalFailure
+              || cause instanceof StoreNotOpenedException);
     }
     if (cause instanceof StateLostException && index == base) {
       awaitsStateAt = Math.max(1, index);
@@ -161,11 +183,6 @@ final class ApplyFailure {
 
   private String advice(Throwable cause, boolean wasRestoring) {
     if (isTransient) {
-      // A command can make the application's own I/O fail, for example with an invalid file name.
-      boolean mayBeCommand =
-          !(wasRestoring
-              || cause instanceof LocalFailure
-              || cause instanceof StoreNotOpenedException);
       return TRANSIENT_ADVICE
           + (mayBeCommand
               ? "If the command itself causes the error, see docs/operations/poisoned-command.md"

@@ -147,6 +147,11 @@ public final class Applying {
     return failure.why();
   }
 
+  /** Rejects the request if it would skip a command that is known not to be at fault. */
+  public boolean rejectsSkip(ClientRequest request) {
+    return failure.rejectsSkip(request);
+  }
+
   /**
    * Returns the minimum index of the snapshot that this member needs from a peer, or 0 if it needs
    * none.
