@@ -18,12 +18,23 @@ import java.util.stream.Stream;
 /** The real directory of a run. Backups and the offline tools do not work on simulated disks. */
 final class RealFiles implements AutoCloseable {
   private final Path root = Files.createTempDirectory("product-swarm");
+  private final boolean keepsMarks;
   private int names;
 
   /** The directory for scheduled backups. */
   final Path schedule = Files.createDirectory(root.resolve("schedule"));
 
-  RealFiles() throws IOException {}
+  RealFiles(Mix mix) throws IOException {
+    keepsMarks = keepsMarks(mix);
+  }
+
+  /**
+   * Returns whether a restored or recovered node asks the others before it starts. In most runs it
+   * starts at once, as if they had been silent, so that different epochs can meet.
+   */
+  private static boolean keepsMarks(Mix mix) {
+    return mix.stream("restore check").nextInt(4) == 0;
+  }
 
   /** A path at which nothing exists yet. */
   Path newPath() {
@@ -56,8 +67,9 @@ final class RealFiles implements AutoCloseable {
 
   /** Replaces the disk of a stopped process with one that has this data directory. */
   void install(Path dataDirectory, Node node) throws IOException {
-    // As if the others had been silent at the first start, so that different epochs can meet.
-    Files.deleteIfExists(dataDirectory.resolve(RestoreMark.NAME));
+    if (!keepsMarks) {
+      Files.deleteIfExists(dataDirectory.resolve(RestoreMark.NAME));
+    }
     // A tool may have kept the previous directory beside it.
     Path disk = Objects.requireNonNull(Files.move(dataDirectory, newDataDirectory()).getParent());
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));

@@ -99,7 +99,7 @@ final class Run {
   }
 
   static Result of(Mix mix) {
-    try (RealFiles files = new RealFiles()) {
+    try (RealFiles files = new RealFiles(mix)) {
       Run run = new Run(mix, files);
       try {
         run.play();
