@@ -131,7 +131,8 @@ public final class Fields {
     for (int i = 0; i < length; i++) {
       char c = name.charAt(i);
       if (c > 127) {
-        throw new MalformedBytesException("a name has U+" + Integer.toHexString(c));
+        throw new MalformedBytesException(
+            "a name must be ASCII, but contains U+" + Integer.toHexString(c));
       }
       output.writeByte(c);
     }

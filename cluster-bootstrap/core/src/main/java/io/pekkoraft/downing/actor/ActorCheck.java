@@ -64,7 +64,7 @@ final class ActorCheck {
         LOG.warn(
             "The settings of {} do not have coordinator-state.write-majority-plus = all. So an"
                 + " entity can run twice when only a minority of the nodes remains. Create those"
-                + " settings from the actor system, and keep that value.",
+                + " settings from the actor system, and do not override that setting.",
             region);
       }
     } catch (ReflectiveOperationException | RuntimeException otherPekko) {
