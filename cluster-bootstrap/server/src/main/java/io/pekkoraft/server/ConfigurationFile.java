@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the configuration file, and rejects it unless it is UTF-8. Typesafe Config would substitute
- * replacement characters, which could silently change the name of a directory.
+ * Reads the configuration file, and rejects it unless it is UTF-8. Typesafe Config would turn
+ * invalid bytes into replacement characters, which could silently change the name of a directory.
  */
 public final class ConfigurationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
@@ -55,7 +55,7 @@ public final class ConfigurationFile {
       return ConfigFactory.parseFile(
           file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException.Parse malformed) {
-      // The library's message quotes the text around the mistake.
+      // Typesafe Config's message quotes the text around the mistake, and that text may be secret.
       ConfigOrigin at = malformed.origin();
       if (at == null || at.filename() == null || !mayHoldSecret(at)) {
         throw malformed;
@@ -87,8 +87,8 @@ public final class ConfigurationFile {
   }
 
   /**
-   * Warns of top-level keys that no library knows. They may be there for substitutions, but more
-   * often the cause is a misplaced closing brace.
+   * Warns of top-level keys that no library knows. Such a key may be meant for use in
+   * substitutions, but more often it results from a misplaced closing brace.
    */
   static void warnOfUnknownSections(Config file) {
     Set<String> unknown = new TreeSet<>(file.root().keySet());
@@ -102,8 +102,8 @@ public final class ConfigurationFile {
   }
 
   /**
-   * Collects the files that the values come from. Uses the origin's URL, because the file name of a
-   * merged value lists several files.
+   * Collects the files that the values come from. Uses the origin's URL, because for a merged value
+   * the origin's file name is a list of several files.
    */
   private static void collectFiles(ConfigValue value, Set<Path> files) {
     URL url = value.origin().url();

@@ -242,7 +242,8 @@ final class ConfigurationLoader {
         || keptFor.compareTo(Duration.ofDays(365)) > 0) {
       throw OperatorException.configuration(is + ", must be from 1 second to 365 days");
     }
-    // The default is exempt, because earlier releases accepted it with any timeout.
+    // The default duration is exempt from this check, because earlier releases accepted it with any
+    // request timeout.
     if (keptFor.compareTo(requestTimeout) < 0 && !keptFor.equals(KeySettings.DEFAULT_KEPT_FOR)) {
       throw OperatorException.configuration(
           "%s, so a key could expire before its write is answered. It must be at least %s, which is %s."

@@ -104,9 +104,9 @@ final class Environment {
   }
 
   /**
-   * Returns a variable's value without surrounding quotes and whitespace, which the environment
-   * files of Docker and systemd may leave in place. A value that is the exact name of an existing
-   * file is returned unchanged.
+   * Returns a variable's value without surrounding quotes and whitespace. Docker and systemd may
+   * leave these in place when they read an environment file. A value that is the exact name of an
+   * existing file is returned unchanged.
    */
   static @Nullable String value(Map<String, String> variables, String name) {
     String given = variables.get(name);
@@ -126,8 +126,8 @@ final class Environment {
   }
 
   /**
-   * Rejects a likely misspelling. Ignoring it could, for example, make the node use the wrong data
-   * directory.
+   * Rejects a variable name that is probably misspelled. Ignoring the variable could, for example,
+   * make the node use the wrong data directory.
    */
   private static void requireKnown(String name) {
     if (isKnown(name)

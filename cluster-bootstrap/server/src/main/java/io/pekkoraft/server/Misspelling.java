@@ -1,6 +1,6 @@
 package io.pekkoraft.server;
 
-/** Recognises a likely typing error of a known word. */
+/** Recognises a word that is probably a known word with a typing error. */
 final class Misspelling {
   private static final int MAX_EDITS = 2;
 

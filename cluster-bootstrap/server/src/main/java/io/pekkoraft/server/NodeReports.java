@@ -14,14 +14,17 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Adds the server's limits and data size to its reports. The limits are entries of {@code
- * Explanation.queues}, so they reach other members, including those of 0.2.0, without a new message
- * type.
+ * Adds the server's limits and data size to its reports. The limits are sent as entries of {@code
+ * Explanation.queues}. They therefore need no new message type, and also reach members that run
+ * release 0.2.0.
  */
 final class NodeReports {
   private NodeReports() {}
 
-  /** Publishes the limits in {@code why} and the metrics, and returns the server's status page. */
+  /**
+   * Publishes the limits in the output of {@code raft why} and in the metrics, and returns the
+   * server's status page.
+   */
   static StatusPage install(
       ActorSystem<?> system,
       ServerConfiguration configuration,

@@ -58,7 +58,8 @@ final class ProtectionSettings {
    * Rejects an empty variable or system property that would disable a protection configured
    * elsewhere.
    *
-   * @param sources the environment and the file, not resolved
+   * @param sources the settings from the environment and from the file, with their substitutions
+   *     not yet resolved
    */
   static void refuseEmptied(Config all, List<Config> sources) {
     for (String key : FILES) {
@@ -89,7 +90,7 @@ final class ProtectionSettings {
     for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
       String path = HTTP + "." + key;
       if (all.getValue(path).origin().resource() == null && !all.getString(path).isEmpty()) {
-        continue; // neither the packaged default nor empty
+        continue; // the user has set it in the right block
       }
       for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
         String found = entry.getKey();

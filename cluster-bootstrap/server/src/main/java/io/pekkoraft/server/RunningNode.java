@@ -123,9 +123,10 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Returns an observer that reports a fatal failure of a member that had already stopped applying
-   * commands. The member's {@code onFailure} callback cannot report it: that callback fires only
-   * once, and has already fired for the non-fatal stop.
+   * Returns an observer for the case that the member first stops applying commands, which is not
+   * fatal, and later fails fatally. The observer reports the second failure. The member's {@code
+   * onFailure} callback cannot do so, because it fires only once and has already fired for the
+   * first.
    */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(

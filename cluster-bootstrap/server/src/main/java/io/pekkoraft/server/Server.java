@@ -55,13 +55,16 @@ public final class Server {
       reportFailure(wrong);
       return ended.join();
     } catch (RuntimeException | Error unexpected) {
-      // Errors are caught too, or threads that have started would keep a useless process alive.
+      // An Error is caught too. Otherwise the threads that have already started would keep a
+      // useless process alive.
       unexpected.printStackTrace();
       return UNEXPECTED;
     }
   }
 
-  /** The logger is created here, after {@link #main} has chosen its configuration. */
+  /**
+   * Creates the logger only now, because {@link #main} must first choose the logging configuration.
+   */
   private static void logVersion() {
     LoggerFactory.getLogger(Server.class)
         .info(

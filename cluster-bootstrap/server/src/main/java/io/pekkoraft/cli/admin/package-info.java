@@ -1,6 +1,6 @@
 /**
- * Access to a running group for the commands: {@link io.pekkoraft.cli.admin.Admin} with its
- * bindings to HTTP and Artery, and {@link io.pekkoraft.cli.admin.Group}, which asks all members at
+ * Gives the commands access to a running group. {@link io.pekkoraft.cli.admin.Admin} sends requests
+ * to one member over HTTP or Artery, and {@link io.pekkoraft.cli.admin.Group} asks all members at
  * once.
  */
 @InternalApi

@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The standard streams and environment variables of a command. Any line can quote stored text, so
- * all lines are made {@link Printable}. Thread-safe.
+ * The standard streams and environment variables of a command. Any output line can contain stored
+ * text with control characters, so every line is passed through {@link Printable}. Thread-safe.
  */
 public final class Console {
   /**
-   * Set by the launch scripts, because {@code System.console()} detects a terminal only on some
-   * Java versions.
+   * Whether standard output is a terminal. The launch scripts set this property, because {@code
+   * System.console()} detects a terminal only on some Java versions.
    */
   private final boolean terminal = Boolean.getBoolean("terminal");
 
@@ -80,8 +80,8 @@ public final class Console {
   }
 
   /**
-   * Prints a result: the value as JSON with {@code --json}, and the lines otherwise. The value may
-   * consist of records, maps and lists.
+   * Prints the value as JSON if {@code --json} is given, and prints the lines otherwise. The value
+   * may consist of records, maps and lists.
    */
   public synchronized void result(Object value, List<String> lines) {
     clearProgress();
@@ -113,7 +113,10 @@ public final class Console {
     return "yes".equals(new BufferedReader(new InputStreamReader(in, UTF_8)).readLine());
   }
 
-  /** Reports a failure, prefixed with the verdict, and returns {@link Subcommand#NOT_DONE}. */
+  /**
+   * Reports a failure with {@code verdict}, such as "not done", as its prefix, and returns {@link
+   * Subcommand#NOT_DONE}.
+   */
   public synchronized int fail(String verdict, RequestFailedException failure) {
     return fail(failure, List.of(verdict + ": " + failure.detail()));
   }

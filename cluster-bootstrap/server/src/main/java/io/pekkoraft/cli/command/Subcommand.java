@@ -34,13 +34,17 @@ public abstract class Subcommand {
 
   /**
    * Returns whether standard output carries the user's data, so that a failure has to go to
-   * standard error. Otherwise the failure is the command's result, which scripts may read.
+   * standard error. Otherwise a failure is printed on standard output, where scripts may read it as
+   * the command's result.
    */
   protected boolean printsData() {
     return false;
   }
 
-  /** Returns whether progress goes to standard output, for compatibility with earlier releases. */
+  /**
+   * Returns whether progress goes to standard output. Some commands print it there for
+   * compatibility with earlier releases.
+   */
   protected boolean printsProgress() {
     return false;
   }

@@ -36,7 +36,7 @@ public final class ChildNode {
    *
    * @param configuration the file that all nodes share
    * @param data the node's own directory
-   * @param maxHeap as for {@code -Xmx}
+   * @param maxHeap the maximum heap size, in the syntax of {@code -Xmx}
    * @param output called on a separate thread with each line that the node prints
    */
   public static ChildNode start(
@@ -66,7 +66,8 @@ public final class ChildNode {
                 id,
                 "PEKKO_RAFT_DATA_DIR",
                 data.toString(),
-                // The child's input is a pipe, which closes even if this process is killed.
+                // The child's input is a pipe from this process. The pipe closes even if this
+                // process is killed, so the child always stops with it.
                 "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS",
                 "true"));
     Process process = builder.redirectErrorStream(true).start();

@@ -71,16 +71,16 @@ public final class ClusterFile {
   }
 
   /**
-   * Returns the file's entries, or an empty list if no node has data. A new group must not inherit
-   * old entries, because it waits for every listed node before it forms.
+   * Returns the nodes that the file lists, or an empty list if no node has data. A new group must
+   * not inherit the old list, because the group waits for every listed node before it forms.
    */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }
 
   /**
-   * Writes the file. If any node has data, the nodes that have joined and the witness flags are
-   * preserved.
+   * Writes the file. If any node has data, the file keeps the nodes that joined later, and keeps
+   * each node's witness flag.
    *
    * @param basePort the first node's remoting port; the other nodes use the following ports
    * @param baseHttpPort the first node's HTTP port; the other nodes use the following ports
@@ -97,8 +97,8 @@ public final class ClusterFile {
   }
 
   /**
-   * Adds a node with the next ports. A node that is already listed keeps its ports. A file lock
-   * serializes additions by different processes.
+   * Adds a node, and gives it the ports that follow the highest ones in the file. A node that is
+   * already listed keeps its ports. A file lock serializes additions by different processes.
    */
   static void add(Path file, String id, boolean witness) throws IOException {
     List<Entry> unusedYet = entries(file); // validates the file before a lock file is created
@@ -169,8 +169,8 @@ public final class ClusterFile {
   }
 
   /**
-   * Returns a client for each node, which uses HTTPS if the file or the environment configures a
-   * server certificate.
+   * Returns a client for each node. The clients use HTTPS if the file or the environment configures
+   * a server certificate.
    */
   public static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
     List<Entry> entries = entries(file);

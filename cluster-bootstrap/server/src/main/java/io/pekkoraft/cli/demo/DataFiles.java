@@ -67,7 +67,10 @@ final class DataFiles {
     }
   }
 
-  /** Locks a directory and its subdirectories, since a tool may have opened only a subdirectory. */
+  /**
+   * Locks a directory and its subdirectories, because another tool may hold the lock of a
+   * subdirectory only.
+   */
   private static void lock(Path node, List<DirectoryStorage> locked) throws IOException {
     for (Path file : all(node)) {
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {

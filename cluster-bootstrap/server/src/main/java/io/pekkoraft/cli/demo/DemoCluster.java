@@ -41,7 +41,9 @@ final class DemoCluster {
   private final List<ChildNode> children = new ArrayList<>();
   private final List<ChildNode> ended = new ArrayList<>();
 
-  /** The nodes that turned out not to be members once the group had a leader. */
+  /**
+   * The nodes that were found not to be members when the group first had a leader after the start.
+   */
   private final List<ChildNode> outsiders = new ArrayList<>();
 
   private final CountDownLatch stopping = new CountDownLatch(1);
@@ -107,8 +109,9 @@ final class DemoCluster {
 
   /**
    * Returns true once all running members agree on a leader, and false if all nodes have exited or
-   * shutdown has begun. A removed node that has lost its data is expected to exit, so an exit is
-   * reported only after a leader has had time to say whether the node is still a member.
+   * shutdown has begun. It is normal for a node to exit if it was removed from the group and has
+   * lost its data. An exit is therefore reported only after a leader has had time to say whether
+   * the node is still a member.
    */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
@@ -171,7 +174,7 @@ final class DemoCluster {
     return statuses.status(id).map(NodeStatus::pid).orElse(0L);
   }
 
-  /** Returns whether all members follow one leader, except those that are down. */
+  /** Returns whether all members that are not down follow the same leader. */
   private static boolean isAgreed(Survey statuses, List<String> down) {
     String leader = statuses.leader();
     return !leader.isEmpty()
@@ -305,8 +308,7 @@ final class DemoCluster {
   }
 
   /**
-   * Returns a note about the nodes that the user started manually, which this program does not
-   * stop.
+   * Returns a note about the nodes that the user started manually. This program does not stop them.
    */
   private String stillRunningNote() {
     try {

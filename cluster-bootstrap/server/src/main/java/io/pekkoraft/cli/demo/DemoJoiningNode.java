@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * Adds a node to the cluster file of {@code bin/run-cluster}, and starts the node. The arguments
- * are the file and the node's id, which must also be set in the environment.
+ * are the file and the node's id. The id must also be set in the environment.
  */
 public final class DemoJoiningNode {
   private static final int WRONG_USE = 2;

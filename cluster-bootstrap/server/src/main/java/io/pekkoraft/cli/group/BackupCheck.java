@@ -14,8 +14,8 @@ import java.util.Map;
 /**
  * {@code raft backup --verify}, which reads a backup in the same way as a restore does.
  *
- * <p>The tool cannot open RocksDB files, so it only checks their hashes. The member that wrote the
- * backup opened the files before it computed those hashes.
+ * <p>The tool cannot open RocksDB files, so it only checks their hashes. That is enough, because
+ * the member that wrote the backup opened the files successfully before it computed those hashes.
  */
 final class BackupCheck {
   private BackupCheck() {}

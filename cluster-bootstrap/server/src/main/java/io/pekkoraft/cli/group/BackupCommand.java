@@ -134,7 +134,7 @@ public final class BackupCommand extends GroupCommand {
     return DONE;
   }
 
-  /** Writes a backup set with the server's only group, which is fetched over HTTP. */
+  /** Fetches a backup of the server's only group over HTTP, and writes it as a backup set. */
   private int saveSet(Console console, Group group) throws IOException {
     BackupSets sets = BackupSets.in(file);
     Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * is refused or times out.
  *
  * <p>The requests name the desired state, so they are safe to repeat without an idempotency key. A
- * key would also be harmful: its lookup needs a working state machine, and the leader may be
- * replaced precisely because its state machine has failed.
+ * key would even do harm. Looking it up needs a working state machine, but the operator may want to
+ * replace the leader precisely because its state machine has failed.
  */
 final class Change {
   /** The placeholder name for the group of a single-group command. The output omits it. */
@@ -49,7 +49,7 @@ final class Change {
   }
 
   /**
-   * @param groups at least one, by name
+   * @param groups the groups to change, by name; there must be at least one
    */
   Change(Console console, Map<String, Group> groups, Deadline deadline) {
     this.console = console;
@@ -118,7 +118,8 @@ final class Change {
         "",
         (group, node, mayBeDone) -> {
           Set<String> formerLeaders = formerByGroup.computeIfAbsent(group, any -> new HashSet<>());
-          // Without a target, any new leader shows that an unanswered attempt has succeeded.
+          // If the user named no target and an earlier attempt got no answer, any new leader means
+          // that the attempt succeeded.
           boolean isWanted =
               to.isEmpty() ? mayBeDone && !formerLeaders.contains(node.id()) : to.equals(node.id());
           boolean leadsAlready = isWanted && node.says(NodeStatus::leads);
@@ -218,8 +219,8 @@ final class Change {
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);
-          // The leader may forbid requests from other machines, so try the other members too. One
-          // that runs on this machine accepts the request and forwards it.
+          // The leader may forbid requests from other machines, so try the other members too. A
+          // member that runs on this machine accepts the request and forwards it.
           if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
             break;
           }
@@ -292,7 +293,10 @@ final class Change {
     return Subcommand.DONE;
   }
 
-  /** Joins the failures of the groups, and names those in which the change is done. */
+  /**
+   * Combines the groups' failures into one, which also names the groups in which the change
+   * succeeded.
+   */
   private <T> RequestFailedException failureOf(Map<String, InGroup<T>> all) {
     Set<String> done = results(all).keySet();
     List<RequestFailedException> failures = new ArrayList<>();

@@ -89,7 +89,8 @@ abstract class GroupCommand extends Subcommand {
   }
 
   /**
-   * Returns the default time to wait for the other nodes after the first has answered over HTTP.
+   * Returns how long to wait by default for the other nodes, once the first node has answered over
+   * HTTP.
    */
   Duration defaultTimeout() {
     return Duration.ofSeconds(1);
@@ -107,13 +108,16 @@ abstract class GroupCommand extends Subcommand {
 
   /**
    * Returns whether the nodes were given as a list or through the environment. Release 0.2.0
-   * supported neither, so the output then need not match that release.
+   * supported neither way, so in these cases the output may differ from the output of that release.
    */
   boolean isAddressList(Console console) {
     return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
   }
 
-  /** Returns the named nodes, or those of the local cluster, or all members of an application. */
+  /**
+   * Returns the nodes to show. With {@code --member}, these are all members. Otherwise they are the
+   * nodes that the user named, or by default the nodes of the local cluster.
+   */
   List<Node> listed(Survey survey) {
     return member.isEmpty() ? survey.named() : survey.nodes();
   }

@@ -24,8 +24,8 @@ record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
 
   /**
    * Combines the views of several groups, each under its name. If the application has only one
-   * group of its own, that group's JSON fields are repeated at the top level, where scripts expect
-   * them.
+   * group besides the coordination group, that group's JSON fields are repeated at the top level,
+   * where scripts expect them.
    */
   static GroupView ofEach(
       ProcessGroups process, Map<String, Group> groups, Function<Group, GroupView> look) {

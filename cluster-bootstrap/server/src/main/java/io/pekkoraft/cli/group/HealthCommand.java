@@ -22,10 +22,9 @@ import picocli.CommandLine.Command;
     name = "health",
     description = {
       "Say whether the group can take writes.",
-      "The exit code is 0 if a write can succeed, even while a member is missing, and 1"
-          + " otherwise.",
+      "The exit code is 0 if a write can succeed, even while a member is missing, and 1 otherwise.",
       "With --member, it checks all groups of that process, and the least healthy group"
-          + " determines the exit code. It is also 1 if entities cannot work on some node."
+          + " determines the exit code. The code is also 1 if entities cannot work on some node."
     },
     footer = {
       "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",
@@ -84,7 +83,8 @@ public final class HealthCommand extends GroupCommand {
   }
 
   /**
-   * Prints the worse of the two verdicts, the problems of the nodes, and then the groups' lines.
+   * Prints the overall health, which is the worse of the groups' health and the nodes' health. The
+   * nodes' problems and the lines about each group follow.
    */
   private static int print(
       Console console,
@@ -104,7 +104,7 @@ public final class HealthCommand extends GroupCommand {
 
     problems.addAll(groups.problems());
     Map<String, Object> json = new Health(verdict, problems).fields();
-    json.put("writable", groups.verdict().writable()); // The other nodes can still write.
+    json.put("writable", groups.verdict().writable()); // Healthy nodes can still write.
     json.putAll(moreFields);
     if (!nodes.rows().isEmpty()) {
       json.put("nodes", nodes.fields());

@@ -5,7 +5,10 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Lets every command for a group accept {@code --learner}, as release 0.2.0 did. */
+/**
+ * Lets every {@link GroupCommand} accept {@code --learner}, as release 0.2.0 did. A command that
+ * has no use for the option ignores it.
+ */
 public final class IgnoredLearnerOption implements IModelTransformer {
   private static final String NAME = "--learner";
 

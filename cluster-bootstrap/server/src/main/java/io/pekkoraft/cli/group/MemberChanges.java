@@ -31,7 +31,7 @@ public final class MemberChanges {
 
   private MemberChanges() {}
 
-  /** Returns the groups that may have this member, and fails if there are none. */
+  /** Returns the groups to which this member may belong, and fails if there are none. */
   private static Map<String, Group> groupsOf(String id, Map<String, Group> groups) {
     Map<String, Group> found = ProcessGroups.mayHave(id, groups);
     if (found.isEmpty()) {
@@ -41,7 +41,8 @@ public final class MemberChanges {
   }
 
   /**
-   * Hides the group's name from the output if the process and the change both have only one group.
+   * Hides the group's name from the output if the process runs only one group and the change
+   * affects only one.
    */
   private static Map<String, Group> forOutput(Map<String, Group> groups, ProcessGroups process) {
     return groups.size() > 1 || process.areSeveral()
@@ -66,8 +67,8 @@ public final class MemberChanges {
   }
 
   /**
-   * Rejects {@code --learner} if the journal places its partitions automatically. That placement
-   * makes every node a voter unless the node's own settings forbid it.
+   * Rejects {@code --learner} if the journal places its partitions automatically. Automatic
+   * placement makes every node a voter unless the node's own settings forbid it.
    */
   private static void requireCanLearn(String id, ApplicationGroups application) {
     if (application.hasPlacement()) {
@@ -122,15 +123,17 @@ public final class MemberChanges {
         requireCanLearn(id, application);
         return add(console, application, process.meantForAll(), deadline);
       }
-      // If the application has only one group of its own, require only that one. The new node
-      // might not start the coordination group until its first singleton starts.
+      // If the application has only one group besides the coordination group, the node has to join
+      // only that one. The new node might not start the coordination group until its first
+      // singleton starts.
       Set<String> required = process.only().map(Set::of).orElseGet(process::meantForAll);
       Map<String, Group> first = concerned(application, required);
       return new Change(console, first, deadline)
           .promoteThen(
               id,
               () -> {
-                // Only now is the node's address certain to be known.
+                // The node is a voter now, so its address is known and it can be asked which groups
+                // it runs.
                 Set<String> awaited = new HashSet<>(required);
                 ProcessGroups.runBy(id, first.values().iterator().next())
                     .ifPresentOrElse(awaited::addAll, () -> awaited.addAll(process.meantForAll()));
@@ -192,7 +195,7 @@ public final class MemberChanges {
       Optional<StorageNodes> storage = application.storageNodes();
       if (storage.isPresent()) {
         storage.get().vacate(id, deadline, console::progress);
-        application = process.ofApplication(); // The moves may have taken hours.
+        application = process.ofApplication(); // Moving the partitions may have taken hours.
       }
       return new Change(console, toLeave(id, application, console), deadline).remove(id);
     }
@@ -253,8 +256,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Warns if NEW seems to be a mistyped, older member. That cannot be refused, because a new node
-     * also votes before this command if it has joined by itself.
+     * Warns if an even number of voters remains, which suggests that the user named an existing
+     * member as NEW by mistake. The command cannot refuse a NEW that already votes, because a new
+     * node that has joined by itself also votes already.
      */
     private void warnOfFewerVoters(Console console, Map<String, Group> groups) {
       ProcessGroups.inEach(groups, (name, group) -> remainingVoters(group)).values().stream()
@@ -291,7 +295,7 @@ public final class MemberChanges {
         paramLabel = "ID",
         description =
             "The new leader. It is not an error if that member already leads. Default: the member"
-                + " that is best prepared.")
+                + " that is most up to date.")
     String id = "";
 
     @Override

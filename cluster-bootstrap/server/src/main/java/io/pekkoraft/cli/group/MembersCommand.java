@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 public final class MembersCommand extends GroupCommand {
 
   /**
-   * @param http empty if it is unknown
+   * @param http the member's HTTP address, or empty if it is unknown
    * @param appliedIndex null if the member did not answer
    */
   private record Row(

@@ -40,7 +40,7 @@ public final class SnapshotCommand extends GroupCommand {
     Survey survey = group.surveyUntil(node -> isOneNode());
     List<Row> rows = new ArrayList<>();
     for (Node node : listed(survey)) {
-      // One at a time, so that the others keep their full speed.
+      // The nodes write their snapshots one at a time, so that only one of them is slowed down.
       rows.add(
           node.answers()
               ? snapshot(console, node)

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 public final class StatusCommand extends GroupCommand {
   @Option(
       names = "--check",
-      description = "Add the verdict on each group, and exit with 1 if no write can succeed.")
+      description = "Add the health of each group, and exit with 1 if no write can succeed.")
   boolean check;
 
   @Option(
@@ -68,7 +68,7 @@ public final class StatusCommand extends GroupCommand {
     return view(console, group, new ArrayList<>()).print(console);
   }
 
-  /** The worst group determines both the top-level verdict in the JSON and the exit code. */
+  /** The least healthy group determines the exit code and the JSON's top-level {@code health}. */
   @Override
   int runWithSeveral(Console console, ProcessGroups process) {
     Collection<Health> verdicts = new ConcurrentLinkedQueue<>();
@@ -82,7 +82,7 @@ public final class StatusCommand extends GroupCommand {
   }
 
   /**
-   * @param verdicts gets the group's verdict, if one is asked for
+   * @param verdicts the collection to which the group's health is added if {@code --check} is given
    */
   private GroupView view(Console console, Group group, Collection<Health> verdicts) {
     return all || check || console.isJson() || isAddressList(console)

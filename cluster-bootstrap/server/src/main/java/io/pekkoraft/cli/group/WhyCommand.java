@@ -34,8 +34,8 @@ public final class WhyCommand extends GroupCommand {
   private static final int EVENTS_SHOWN = 20;
 
   /**
-   * The timeout for the first answer. It lets the command end within three seconds, including JVM
-   * startup.
+   * The timeout for the first answer. It is short enough for the command to end within three
+   * seconds, including JVM startup.
    */
   private static final Duration FIRST_ANSWER = Duration.ofMillis(1500);
 
@@ -63,7 +63,7 @@ public final class WhyCommand extends GroupCommand {
   }
 
   /**
-   * @param events how many of the latest events the lines show
+   * @param events the number of recent events to show in the text output
    */
   private GroupView view(Console console, Group group, int events) {
     boolean showsAll = console.isJson() || isAddressList(console);

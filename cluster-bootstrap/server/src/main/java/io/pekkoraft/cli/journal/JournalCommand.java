@@ -257,7 +257,7 @@ public final class JournalCommand extends Subcommand {
       name = "erase",
       description = {
         "Delete entities, and remove their bytes from the disks of all members.",
-        "Sharded entities with the id TYPE|ID are stopped. Stop any others first.",
+        "Sharded entities with the id TYPE|ID are stopped for you. Stop other entities first.",
         "The exit code is 1 while a member may still have the data,",
         "or if the journal has no trace of an id."
       })

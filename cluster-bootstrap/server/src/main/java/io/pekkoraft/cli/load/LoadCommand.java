@@ -101,7 +101,10 @@ public final class LoadCommand extends Subcommand {
     return verify(console, group.survey(), pairs, loader.lastIndex());
   }
 
-  /** Returns the nodes of the local cluster, or all members of the named nodes' group. */
+  /**
+   * Returns all members of the group if the user has named nodes, and otherwise the nodes of the
+   * local cluster.
+   */
   private List<Node> targets(Console console, Survey survey) {
     return nodes.addresses(console).isEmpty()
         ? survey.named()
@@ -217,7 +220,7 @@ public final class LoadCommand extends Subcommand {
     return bad.isEmpty() ? DONE : NOT_DONE;
   }
 
-  /** Returns why a node does not have all keys; empty if it has them. */
+  /** Returns the reason why a node does not have all keys, or an empty string if it has them. */
   static String problem(
       NodeClient client, Map<String, byte[]> pairs, long lastIndex, Duration timeout) {
     if (!Verification.awaitApplied(client, lastIndex, timeout)) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes keys in batches, with at-least-once delivery. A failed batch is retried at another node,
  * so a load survives leader changes and node crashes. The requests carry no idempotency keys,
- * because one per batch would fill the server's idempotency table, which all clients share.
+ * because an idempotency key for each batch would fill the server's idempotency table, which all
+ * clients share.
  *
  * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and
  * the other nodes are already warmed up.
@@ -35,8 +36,8 @@ public final class Loader {
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * The number of concurrent requests among which the writes in flight are divided, so that every
-   * node is kept busy.
+   * The writes in flight are split into this many concurrent requests, so that every node is kept
+   * busy.
    */
   private static final int REQUESTS = 8;
 
@@ -46,7 +47,8 @@ public final class Loader {
       CompletableFuture.delayedExecutor(
           PAUSE.toMillis(),
           TimeUnit.MILLISECONDS,
-          // Not the common pool: a caller that waits for a load may hold its only thread.
+          // Retries avoid the common pool, because a caller that waits for a load may be blocking
+          // that pool's only thread.
           Executors.newCachedThreadPool(Loader::daemon));
 
   private final List<NodeClient> nodes;
@@ -168,8 +170,8 @@ public final class Loader {
   }
 
   /**
-   * Picks nodes round-robin. A node that has failed gets only an occasional request, until one
-   * succeeds.
+   * Picks nodes round-robin. A node that has failed gets only an occasional request, until a
+   * request to it succeeds.
    */
   private int nextNode() {
     for (int tried = 0; tried < nodes.size(); tried++) {
@@ -231,7 +233,7 @@ public final class Loader {
     LATER.execute(() -> attempt(writes));
   }
 
-  /** Returns the keys of a request that are not known to be written. */
+  /** Returns the request's keys that the answer does not confirm as written. */
   private static Set<String> notDone(Set<String> keys, HttpResponse<String> answer) {
     if (answer.statusCode() / 100 == 2) {
       return Set.of();

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Option;
 
-/** A command that prepares a data directory from which groups start again. */
+/**
+ * The base class of {@code raft recover} and {@code raft restore}, which both prepare a data
+ * directory from which groups start again.
+ */
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
       "Clients may still rely on locks and leases that the new group does not know. After the old"
@@ -18,7 +21,7 @@ abstract class RebuildCommand extends Subcommand {
 
   static final String REPLACES_RUNNING =
       "When this node starts, it replaces %s on all nodes, even if they still work there. Writes"
-          + " that only those nodes have are then lost.";
+          + " that exist only on those nodes are then lost.";
 
   static final String OTHERS_REJOIN =
       "The other nodes keep their data directories. They set their copies of these groups aside,"

@@ -44,8 +44,8 @@ public final class NodeOptions {
       order = 60,
       paramLabel = "TIME",
       description =
-          "How long to wait for the other members once the first has answered. Default: 1s, with"
-              + " --member 2s.")
+          "How long to wait for the other members once the first has answered. Default: 1s, or 2s"
+              + " with --member.")
   @Nullable Duration timeout;
 
   /** Returns the directory of the local cluster. */
@@ -62,7 +62,7 @@ public final class NodeOptions {
   }
 
   /**
-   * @param defaultTimeout applies without {@code --timeout}
+   * @param defaultTimeout the timeout to use if {@code --timeout} is not given
    */
   public Group group(Console console, Duration defaultTimeout) throws IOException {
     HttpAccess access = new HttpAccess(console.variables());
@@ -78,7 +78,10 @@ public final class NodeOptions {
         timeout(defaultTimeout));
   }
 
-  /** Returns the addresses that the user gave; none if the local cluster is meant. */
+  /**
+   * Returns the addresses that the user gave, or an empty list if the command is for the local
+   * cluster.
+   */
   public List<String> addresses(Console console) {
     return split(
         nodes.isEmpty() && data == null ? console.variables().getOrDefault(VARIABLE, "") : nodes);

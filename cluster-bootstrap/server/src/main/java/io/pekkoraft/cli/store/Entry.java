@@ -58,7 +58,10 @@ record Entry(String key, byte @Nullable [] value, long revision) {
         + (text == null ? "(" + Objects.requireNonNull(value).length + " bytes)" : onOneLine(text));
   }
 
-  /** Control characters would end the line or act on a terminal, so such text is quoted. */
+  /**
+   * Quotes text that contains control characters, because they could break the line or be
+   * interpreted by a terminal.
+   */
   private static String onOneLine(String text) {
     return text.startsWith("\"") || text.contains("\t") || !Printable.of(text).equals(text)
         ? Json.render(text)

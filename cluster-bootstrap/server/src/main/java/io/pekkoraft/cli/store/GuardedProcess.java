@@ -57,7 +57,8 @@ final class GuardedProcess implements AutoCloseable {
         stop(started, lock.timeToStop());
       }
     }
-    // A renewal that arrives after the release would take the lock again.
+    // Wait for the renewing thread to end, because a renewal that arrived after the lock's release
+    // would acquire the lock again.
     renewer.join();
     return started.waitFor();
   }
@@ -76,9 +77,10 @@ final class GuardedProcess implements AutoCloseable {
   }
 
   /**
-   * Returns whether the program or a signalled descendant is still running. Descendants are checked
-   * because a signalled shell exits at once and leaves its children running. Zombies, which may
-   * never be reaped in a container, are recognized by their missing command line.
+   * Returns whether the program is still running, or any descendant that was told to terminate.
+   * Descendants are checked because a shell exits at once on that signal and leaves its children
+   * running. A process without a command line is a zombie. It counts as ended, because in a
+   * container it may never be reaped.
    */
   private boolean isRunning(Process program) {
     return program.isAlive()

@@ -75,7 +75,7 @@ abstract class KeyCommand extends Subcommand {
     return parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
   }
 
-  /** Prints one result of a series, and ends the command if standard output is closed. */
+  /** Prints one item of a listing or a watch, and ends the command if standard output is closed. */
   static void print(Console console, Object json, String line) {
     console.result(json, line);
     if (console.out().checkError()) {

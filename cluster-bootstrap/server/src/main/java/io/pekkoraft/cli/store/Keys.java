@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * The keys of one map, or those under {@code /kv}.
  *
- * @param map empty for {@code /kv}
+ * @param map the map's name, or empty for the keys under {@code /kv}
  * @param retryTimeout how long each request is retried
  */
 record Keys(Store store, String map, Duration retryTimeout) {
@@ -47,7 +47,7 @@ record Keys(Store store, String map, Duration retryTimeout) {
         });
   }
 
-  /** Returns the index of the write in the log, which is the key's revision in a map. */
+  /** Returns the log index of the write. In a map, that index is the key's new revision. */
   long put(String key, byte[] value, String query) {
     return store.write(
         deadline(),
@@ -99,7 +99,7 @@ record Keys(Store store, String map, Duration retryTimeout) {
    * Passes all entries with the prefix to the consumer, in key order. The listing includes all
    * writes that were confirmed before the call.
    *
-   * @return for a map, the cursor from which a watch misses no later change
+   * @return for a map, a cursor at which a watch can start in order to see every later change
    */
   String list(String prefix, Consumer<Entry> consumer) {
     if (map.isEmpty()) {

@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A lock of the group, for an owner that exists only in this process.
+ * The client side of a lock that the group manages. The lock's owner is a unique id that only this
+ * process uses.
  *
  * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of
- * that time. Without a renewal, the guarded program is told to stop at 70%, and must have stopped
- * at 90%. The last 10% allow for clock drift.
+ * that time. If no renewal succeeds, the program that runs under the lock is told to stop at 70%,
+ * and must have stopped at 90%. The last 10% allow for clock drift.
  *
  * <p>The owner keeps its place in the lock's queue between requests, so that it needs only one
  * connection while it waits.
@@ -73,11 +74,13 @@ final class Lock {
     while (true) {
       try {
         askKeepingPlace(deadline);
-        // The time of the grant is unknown, so renew to get a known expiry.
+        // This process does not know when the lock was granted, so it renews the lock to get a
+        // known expiry time.
         token = renew(Deadline.in(tenths(7)));
         return token;
       } catch (RequestFailedException failed) {
-        // An older node rejects the retry of a request that has left the queue meanwhile.
+        // If the owner has left the queue since the first attempt, an older node answers the retry
+        // with "Rejected".
         boolean notGranted = failed.is("Held") || (failed.is("Rejected") && failed.mayBeDone());
         if (!(notGranted || failed.isTemporary()) || deadline.hasPassed()) {
           throw failed;
@@ -165,7 +168,7 @@ final class Lock {
     return renewedAt.plus(tenths(7));
   }
 
-  /** Returns the guarded program's grace period if it is told to stop now. */
+  /** Returns how much time the guarded program has to exit if it is told to stop now. */
   Duration timeToStop() {
     return Collections.min(List.of(tenths(2), renewedAt.plus(tenths(9)).left()));
   }

@@ -125,8 +125,8 @@ public final class LockCommand extends Subcommand {
   }
 
   /**
-   * Returns whether the user's command has all its arguments. Without {@code --}, picocli would
-   * consume an argument such as {@code --json}.
+   * Returns whether the user's command has kept all its arguments. Without {@code --}, picocli
+   * would take an argument such as {@code --json} as an option of {@code raft lock}.
    */
   private boolean isCommandIntact() {
     List<String> words = Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
@@ -142,7 +142,8 @@ public final class LockCommand extends Subcommand {
     try {
       lock.release();
     } catch (RequestFailedException alreadyReported) {
-      // The release fails for the same reason as the acquisition, which has been reported.
+      // The release failed for the same reason as the acquisition, and that reason has already been
+      // reported.
     }
   }
 

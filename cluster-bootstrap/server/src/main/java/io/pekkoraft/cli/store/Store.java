@@ -112,7 +112,8 @@ final class Store {
     if (survey.answering().isEmpty()) {
       throw survey.noAnswer();
     }
-    // No node seems able to serve. Pick one anyway, so that the user sees its reason.
+    // No node seems able to serve. Pick one anyway, so that the user sees why it refuses the
+    // request.
     return survey.leaderFirst().stream()
         .filter(this::isNewEnough)
         .min(Comparator.comparing(node -> !hasData(node)))
@@ -124,8 +125,8 @@ final class Store {
   }
 
   /**
-   * Returns the failure for a group of older nodes. It is temporary if a node did not answer,
-   * because that node may be new enough.
+   * Returns the failure to report when every node that answered is too old. The failure is
+   * temporary if a node did not answer, because that node may be new enough.
    */
   private static RequestFailedException tooOld(Survey survey) {
     return RequestFailedException.refused(

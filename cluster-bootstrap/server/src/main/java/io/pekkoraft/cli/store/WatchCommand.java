@@ -56,7 +56,8 @@ public final class WatchCommand extends KeyCommand {
       throw new IllegalArgumentException("give either --existing or --cursor");
     }
     Keys all = keys(console, Duration.ofSeconds(60));
-    // Older nodes give no cursors, and without one a change could be lost.
+    // Skip older nodes, because they send no cursors. A watch that resumes without a cursor could
+    // miss a change.
     Keys keys = new Keys(all.store().upgradedOnly(), all.map(), all.retryTimeout());
     if (existing) {
       cursor = keys.list(prefix, entry -> print(console, entry.json(), line(entry)));

@@ -15,9 +15,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Asks a node of an application for its condition, and then all nodes that the answers name. */
+/**
+ * Collects the condition of every node of an application, that is, whether the node is ready and
+ * can run entities. It asks one node first, and then every node that an answer mentions.
+ */
 public final class ConditionSurvey {
-  /** The time for each node's answer, which includes its health check and a new connection. */
+  /**
+   * How long to wait for each node's answer. This includes the time to open a connection and to run
+   * the node's health check.
+   */
   public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final RemoteAdmin admin;
@@ -32,7 +38,10 @@ public final class ConditionSurvey {
     this.timeout = timeout;
   }
 
-  /** The result has no nodes if the first process reports no condition. */
+  /**
+   * Runs a survey that starts at {@code process}. The result has no nodes if that process reports
+   * no condition.
+   */
   public static CompletionStage<NodesHealth> from(
       ActorSystem<?> system, String process, Duration timeout) {
     ConditionSurvey survey = new ConditionSurvey(system, timeout);
@@ -54,7 +63,9 @@ public final class ConditionSurvey {
         .toCompletableFuture();
   }
 
-  /** Records an answer, and returns the processes in it that have not been asked yet. */
+  /**
+   * Records an answer, and returns the processes that it mentions and that have not been asked yet.
+   */
   private synchronized List<String> add(String process, RemoteAnswer answer) {
     answers.put(process, answer);
     if (answer instanceof RemoteAnswer.Condition node

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The verdict on a group, and the problems of individual members. */
+/** The overall health of a group, and the problems of individual members. */
 public record Health(HealthVerdict verdict, List<Problem> problems) {
 
   /** A problem that one or more members have. */

@@ -31,7 +31,10 @@ public record HealthSurvey(Explanation basis, List<Answer> answers, boolean stal
     return answers.stream().filter(answer -> answer.status().node().equals(member)).findFirst();
   }
 
-  /** Returns the status of the leader of the newest term, among the members that answered. */
+  /**
+   * Returns the status of the member that answered as the leader. If several did, the one with the
+   * highest term is chosen.
+   */
   public Optional<RaftStatus> leader() {
     return answers.stream()
         .map(Answer::status)
@@ -47,7 +50,8 @@ public record HealthSurvey(Explanation basis, List<Answer> answers, boolean stal
   }
 
   /**
-   * Returns the verdict with the problems. A problem that several members report is listed once.
+   * Returns the group's overall health together with the members' problems. A problem that several
+   * members report is listed once.
    */
   public Health health() {
     Map<String, List<String>> membersByProblem = new LinkedHashMap<>();

@@ -28,7 +28,7 @@ public record HealthVerdict(Level level, String headline, String detail) {
           "No member answers",
           "The members are down, or cannot be reached from here.");
 
-  /** The verdict of a process whose member of the group does not run. */
+  /** The verdict when this process has not started its member of the group. */
   public static final HealthVerdict NOT_STARTED =
       new HealthVerdict(
           Level.FAILING,

@@ -16,10 +16,16 @@ public record NodesHealth(List<Row> rows) {
   /** The state of a node. */
   public enum State {
     WORKS("healthy"),
-    /** The node has not reported, and nothing speaks against it. It may not use pekko-raft. */
+    /**
+     * The node has not reported its condition, but there is no sign of a problem. Perhaps it does
+     * not use pekko-raft.
+     */
     UNKNOWN("unknown"),
     NOT_READY("degraded"),
-    /** A member is silent, and has no shards. The verdicts of its groups say what that costs. */
+    /**
+     * The node runs a member, does not answer, and holds no shards of Cluster Sharding. The health
+     * of each of its groups shows whether writes are affected.
+     */
     DOWN("degraded"),
     CANNOT_WORK("failing");
 
@@ -51,7 +57,10 @@ public record NodesHealth(List<Row> rows) {
     }
   }
 
-  /** Returns the verdict on the nodes, if one of them cannot work or is not ready. */
+  /**
+   * Returns the overall health of the nodes if one of them cannot work or is not ready, and empty
+   * otherwise.
+   */
   public Optional<HealthVerdict> verdict() {
     return verdict(State.CANNOT_WORK, Level.FAILING, "Entities cannot work on ")
         .or(() -> verdict(State.NOT_READY, Level.DEGRADED, "Not ready: "));
@@ -68,7 +77,7 @@ public record NodesHealth(List<Row> rows) {
                 "This affects %s of %s nodes.".formatted(names.size(), rows.size())));
   }
 
-  /** Returns the problems. One that several nodes have is listed once. */
+  /** Returns the nodes' problems. A problem that several nodes share is listed once. */
   public List<Health.Problem> problems() {
     Map<String, List<String>> names = new LinkedHashMap<>();
     rows.stream()

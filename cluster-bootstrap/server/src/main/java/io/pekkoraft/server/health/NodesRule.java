@@ -14,13 +14,22 @@ final class NodesRule {
   private final Map<String, RemoteAnswer> answers;
   private final Map<String, String> errors;
 
-  /** The answers of this application. Another one may have taken over the address of a member. */
+  /**
+   * The answers that came from this application's nodes. Other answers are possible, because a
+   * different application may have taken over a member's address.
+   */
   private final Map<String, Condition> own = new TreeMap<>();
 
-  /** The nodes to show, with all that the answers say about each. */
+  /**
+   * The nodes to show, by address. Each value merges the information about that node from all
+   * answers.
+   */
   private final Map<String, Peer> nodes = new TreeMap<>();
 
-  /** The keys of both maps are addresses. A silent process is in neither. */
+  /**
+   * Both {@code answers} and {@code errors} are keyed by address. A process whose request timed out
+   * is in neither map.
+   */
   NodesRule(String cluster, Map<String, RemoteAnswer> answers, Map<String, String> errors) {
     this.answers = answers;
     this.errors = errors;
@@ -86,7 +95,10 @@ final class NodesRule {
         : row(node, State.WORKS, "");
   }
 
-  /** A node that is cut off finds all others unreachable, which says nothing against them. */
+  /**
+   * Returns whether a healthy node reports this address as unreachable. Reports from unhealthy
+   * nodes are ignored, because a node that is itself cut off finds all others unreachable.
+   */
   private boolean isUnreachableForWorkingNode(String address) {
     return own.values().stream()
         .filter(other -> other.obstacle().isEmpty() && other.unready().isEmpty())

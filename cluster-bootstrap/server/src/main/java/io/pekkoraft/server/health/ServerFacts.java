@@ -9,7 +9,8 @@ import java.util.Map;
  * @param httpAddresses the configured HTTP addresses of the members
  * @param keys the number of keys in {@code /kv}
  * @param bytes the memory that all keys, values and structures take
- * @param writes the number of timed writes through this node since it started
+ * @param writes the number of writes through this node whose duration was measured, since the node
+ *     started
  * @param writeMillis the total duration of those writes
  */
 public record ServerFacts(

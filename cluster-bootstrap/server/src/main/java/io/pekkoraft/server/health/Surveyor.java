@@ -33,7 +33,7 @@ public final class Surveyor {
       Comparator.comparingLong(RaftStatus::term)
           .thenComparing(status -> status.role() == RaftStatus.Role.LEADER);
 
-  /** Requests one member's explanation, over any transport. */
+  /** Requests one member's {@link Explanation}, over any transport. */
   public interface Source {
     /** Returns a stage that fails if the member does not answer in time. */
     CompletionStage<Explanation> why();
@@ -47,7 +47,7 @@ public final class Surveyor {
   }
 
   /**
-   * Judges a group by the members that the caller has found.
+   * Determines a group's health by asking the given members.
    *
    * @param later runs a task after {@link #STALLED_AFTER}
    */

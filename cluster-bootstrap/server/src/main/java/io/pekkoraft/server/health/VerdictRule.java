@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Derives a {@link HealthVerdict} from the members' answers. The worst finding is the headline. */
+/**
+ * Derives a {@link HealthVerdict} from the members' answers. The verdict's headline names the worst
+ * problem that was found.
+ */
 final class VerdictRule {
   /** The name under which the server lists its store in {@link Explanation#queues}. */
   private static final String STORE = "store";

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * the limit sends a request, it replaces the connection that has been idle the longest.
  *
  * <p>A connection is busy from the moment a request's headers are complete until the response ends.
- * A client that sends its headers slowly therefore counts as idle and can be replaced. This makes a
- * header timeout unnecessary, which a client on a slow link could exceed. Thread-safe.
+ * A client that sends its headers slowly therefore counts as idle and can be replaced. So no
+ * timeout for headers is needed. Such a timeout could cut off an honest client on a slow link.
+ * Thread-safe.
  */
 final class ConnectionSlots {
   /** The number of connections beyond the limit that are kept open to read their first request. */
@@ -26,8 +27,8 @@ final class ConnectionSlots {
   static final Duration IDLE = Duration.ofSeconds(1);
 
   /**
-   * Requests that wait for another client's action, and so must leave connections free for that
-   * client.
+   * The kinds of request that wait for another client's action. They must not take all connections,
+   * because that client needs one too.
    */
   enum LongRequest {
     WATCH(4),
@@ -90,12 +91,12 @@ final class ConnectionSlots {
     return idle.isPresent();
   }
 
-  /** One connection, from its acceptance until both directions have ended. */
+  /** One connection, from when it is accepted until both directions have ended. */
   final class Slot {
     private final Runnable close;
     private volatile long activeNanos = nanos.getAsLong();
 
-    /** The requests whose answers have not been sent completely. */
+    /** The number of requests whose answers have not been sent completely. */
     private int requests;
 
     private boolean isLong;
@@ -132,8 +133,8 @@ final class ConnectionSlots {
     }
 
     /**
-     * Returns whether the connection is within the limit, after moving it to a free slot if there
-     * is one.
+     * Returns whether the connection is within the limit. A connection that is beyond the limit
+     * first takes a free slot, if there is one.
      */
     boolean isServed() {
       synchronized (ConnectionSlots.this) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of connections. Pekko's own limit stops accepting connections, which leaves the
  * next client hanging. Here a new client replaces an idle or slow client, or gets an error
- * response. Probes are answered even beyond the limit.
+ * response. Requests for the node's status, health or metrics are answered even beyond the limit.
  */
 final class ConnectionTable {
   private static final String NO_LONG_REQUESTS =

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the node's HTTP requests, each by its deadline. Every request takes the same steps: it is
- * looked up in {@link Routes}, passes {@link HttpProtection} and {@link RequestCheck}, and goes to
- * its route's handler.
+ * Answers each of the node's HTTP requests before the request's deadline. Every request takes the
+ * same steps: it is looked up in {@link Routes}, passes {@link HttpProtection} and {@link
+ * RequestCheck}, and goes to its route's handler.
  *
  * <p>{@link HttpServer} answers {@code HEAD} wherever there is a {@code GET}.
  */
@@ -155,8 +155,8 @@ public final class HttpApi {
   }
 
   /**
-   * Disables caching, which would make linearizable reads stale, and content sniffing, which could
-   * make a browser run a value as a script.
+   * Disables caching and content sniffing. Caching would make linearizable reads stale, and
+   * sniffing could make a browser run a stored value as a script.
    */
   private static HttpResponse uncached(HttpResponse answer) {
     return answer

@@ -15,7 +15,10 @@ public final class HttpServer {
   /** The time that pending requests get to finish at shutdown. Most need a few milliseconds. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** Enough for two names of 1,024 bytes and a map's name, with every byte percent-encoded. */
+  /**
+   * Long enough for a map's name and two parameters of 1,024 bytes each, such as {@code prefix} and
+   * {@code after}, even if every byte is percent-encoded.
+   */
   private static final int MAX_URI_LENGTH = 10 << 10;
 
   private HttpServer() {}
@@ -38,7 +41,8 @@ public final class HttpServer {
             binding -> {
               CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
               shutdown.addTask(
-                  // Runs before the connections are closed, which would abort pending requests.
+                  // This phase runs before the connections are closed. Closing them first would
+                  // abort pending requests.
                   CoordinatedShutdown.PhaseServiceUnbind(),
                   "pekko-raft-answer-http",
                   () -> binding.unbind().thenCombine(api.end(GRACE), (one, other) -> Done.done()));
@@ -51,8 +55,8 @@ public final class HttpServer {
   }
 
   /**
-   * Applies the settings that correct responses depend on, so that no configuration can change
-   * them.
+   * Applies the settings that the server needs in order to respond correctly. They are set in code
+   * so that no configuration can change them.
    */
   private static ServerSettings settings(ServerSettings configured) {
     return configured

@@ -60,7 +60,7 @@ final class Listener {
 
   /**
    * @param settings the HTTP settings, whose connection limit caps the number of open sockets
-   * @param engines null without TLS
+   * @param engines creates the TLS engine for each connection; null if TLS is off
    */
   Listener(
       ActorSystem system,
@@ -73,7 +73,7 @@ final class Listener {
     this.engines = engines;
     this.connections = connections;
     this.limits = limits;
-    this.layer = httpLayer().reversed(); // built once, because that fills the parser's tables
+    this.layer = httpLayer().reversed(); // built once: filling the parser's tables is slow
   }
 
   CompletionStage<Tcp.ServerBinding> bind(String host, int port) {

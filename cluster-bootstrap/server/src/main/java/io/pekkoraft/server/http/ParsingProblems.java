@@ -10,8 +10,8 @@ import org.apache.pekko.http.scaladsl.model.StatusCodes;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Answers requests that are too malformed to reach {@link HttpApi}. Pekko creates it by its class
- * name.
+ * Answers requests that are too malformed to reach {@link HttpApi}. Pekko instantiates this class
+ * by name.
  */
 public final class ParsingProblems extends ParsingErrorHandler {
 

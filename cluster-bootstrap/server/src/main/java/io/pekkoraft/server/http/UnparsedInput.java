@@ -52,8 +52,8 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
   }
 
   /**
-   * Must be called for each request that the parser emits. Returns the request to use in its place,
-   * whose body is also tracked.
+   * Must be called for each request that the parser emits. Returns a replacement request, which
+   * also tells this stage whenever the parser emits a part of the body.
    */
   HttpRequest parsed(HttpRequest request) {
     handedOn();
@@ -79,8 +79,8 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
   }
 
   /**
-   * Releases the reservation. After the last response, Pekko still reads for a while but discards
-   * the input.
+   * Releases the memory reserved in the budget. After the last response, Pekko still reads for a
+   * while but discards the input.
    */
   void parserEnded() {
     isParserGone = true;

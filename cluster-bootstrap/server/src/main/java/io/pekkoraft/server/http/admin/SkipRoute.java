@@ -69,7 +69,7 @@ public final class SkipRoute {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
     body.put("skipped", index);
     body.put("by", by);
-    body.put("detail", "no member's state holds entry " + index + " from entry " + by + " on");
+    body.put("detail", "no member's state holds entry " + index + " from entry " + by + " onwards");
     return HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, Json.render(body));
   }
 

@@ -23,8 +23,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * <ul>
  *   <li>{@code GET /status}: its state, always with 200
  *   <li>{@code GET /why}: the reasons for that state in words, see {@link Why}
- *   <li>{@code GET /record}: headers of messages and decisions, see {@link RaftGroup#record}; for
- *       administrators
+ *   <li>{@code GET /record}: the member's recent decisions and message headers, see {@link
+ *       RaftGroup#record}; only for administrators
  *   <li>{@code GET /metrics}: for Prometheus
  *   <li>{@code GET /ready}, {@code GET /alive}: 200 or 503, see {@link Probes}
  * </ul>

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see {@link
  * WriteLines}), and deletions by prefix. The header {@code Raft-Index} gives the write's log index.
  *
- * <p>These keys have no {@code ETag}, because each would need a revision in memory and in
+ * <p>These keys have no {@code ETag}, because each key would then need a revision in memory and in
  * snapshots. Only maps support conditional writes.
  */
 public final class KeyWrites {

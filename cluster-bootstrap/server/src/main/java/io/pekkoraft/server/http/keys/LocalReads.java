@@ -34,8 +34,8 @@ public final class LocalReads {
   private static final String APPLIED_INDEX = "Raft-Applied-Index";
 
   /**
-   * The memory reserved for a listing, which retains the value that it is sending even if that
-   * value is deleted.
+   * The memory reserved for a listing. A listing keeps the value that it is sending in memory, even
+   * if the key is deleted meanwhile.
    */
   private static final long LISTING_BYTES = KeyValueCommand.MAX_VALUE_BYTES;
 

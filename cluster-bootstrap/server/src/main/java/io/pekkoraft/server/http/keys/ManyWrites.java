@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * half the CPU time of one command per write. The response reports the outcome of each write.
  */
 final class ManyWrites {
-  /** The maximum number of pending commands per request, which leaves room for other requests. */
+  /**
+   * The maximum number of pending commands per request. The limit leaves room for other requests.
+   */
   private static final int IN_FLIGHT = 8;
 
   /**
@@ -37,12 +39,12 @@ final class ManyWrites {
    */
   private static final int MAX_BATCH_BYTES = 60 << 10;
 
-  /** The size of the key's and the value's length fields in {@link Puts}. */
+  /** The combined size of the two length fields, for the key and the value, in {@link Puts}. */
   private static final int LENGTH_FIELD_BYTES = 6;
 
   /**
-   * The part number of a command that writes nothing, and binds the idempotency key to a digest of
-   * the whole request.
+   * Each command of a request has a part number. This is the number of the digest command, which
+   * writes nothing and binds the idempotency key to a digest of the whole request.
    */
   private static final int DIGEST_PART = -1;
 
@@ -86,9 +88,10 @@ final class ManyWrites {
     if (!once.isGiven() || commands.size() < 2) {
       return new ManyWrites().run(commands, write, materializer);
     }
-    // Each batch gets its own key, derived from the client's. Before writing the rest, check that
-    // the client has not used its key for another request. The digest command is rejected if that
-    // request had several batches, and the first batch is rejected if it had only one command.
+    // Each batch gets its own idempotency key, derived from the client's key. The digest command
+    // and the first batch are proposed before the other batches, to check that the client has not
+    // used its key for a different request. If such an earlier request had several batches, the
+    // digest command is rejected. If it had only one command, the first batch is rejected.
     String digest =
         IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
     return propose

@@ -19,7 +19,7 @@ import org.apache.pekko.japi.Pair;
 
 /**
  * {@code DELETE /kv} and {@code DELETE /map/MAP}, with {@code ?prefix=} or {@code ?all=true}.
- * Proposes one {@link PrefixDeletion} after another until no such key is left.
+ * Proposes one {@link PrefixDeletion} after another until no key with the prefix is left.
  */
 final class PrefixDeletes {
   private final RaftGroup group;

@@ -27,8 +27,9 @@ public final class WriteLines {
   private static final String DELETE = "delete";
 
   /**
-   * The limit on JSON values per line. It is higher than a valid line needs, so that an extra field
-   * causes the more helpful error about the expected format.
+   * The limit on JSON values per line. It is higher than a valid line needs. A line with an extra
+   * field therefore stays within the limit, and gets the more helpful error that describes the
+   * expected format.
    */
   private static final int MAX_VALUES = 32;
 

@@ -39,8 +39,8 @@ public record HeapShares(long heapBytes) {
   }
 
   /**
-   * Returns the highest configurable limit for idempotency keys, which keeps them from filling the
-   * store.
+   * Returns the highest limit that may be configured for idempotency keys. This cap keeps them from
+   * filling the store.
    */
   public long maxIdempotencyKeyBytes() {
     return Math.max(KeyRoom.LOWEST_LIMIT_BYTES, storeBytes() / 4 * 3);

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryBudget {
   /**
-   * The memory that a request may use without a reservation. The connection limit bounds the total.
-   * Small reads, deletions and lock requests therefore still work when the budget is exhausted.
+   * The memory that a request may use without a reservation. It lets small reads, deletions and
+   * lock requests work even when the budget is exhausted. The total of such memory is bounded,
+   * because the number of connections is limited.
    */
   public static final int FREE_BYTES = 32 << 10;
 
@@ -30,7 +31,7 @@ public final class MemoryBudget {
   static final int PROGRESS_BYTES = 256 << 10;
 
   /**
-   * A transfer that makes no progress for this long counts as abandoned. The time exceeds a
+   * A transfer that makes no progress for this long counts as abandoned. This is longer than a
    * connection's idle timeout.
    */
   private static final Duration ABANDONED = Duration.ofMinutes(2);
@@ -55,8 +56,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns the largest possible reservation, which is granted only while no other request holds
-   * memory.
+   * Returns the size of the largest possible reservation. A reservation above the limit is granted
+   * only while no other request holds memory.
    */
   long maxLeaseBytes() {
     return 2 * limit;
@@ -195,7 +196,7 @@ public final class MemoryBudget {
       if (counted == 0) {
         leases.remove(this);
       } else if (leases.add(this)) {
-        noteProgress(); // the idle time of a watch must not count as slowness
+        noteProgress(); // a watch that had nothing to send is not a slow client
       }
     }
 

@@ -125,7 +125,9 @@ public final class NodeLimits {
     return new Usage(resource, used, limit, isFull, refusals(resource).count.get());
   }
 
-  /** Returns the memory of old values that a snapshot in progress retains. */
+  /**
+   * Returns the size of the old values that must stay in memory while a snapshot is being written.
+   */
   public long keptBytes() {
     return state.store().view().keptBytes() + state.structures().usage().keptBytes();
   }
@@ -153,7 +155,10 @@ public final class NodeLimits {
     return refuse(resource, usage(resource).explanation());
   }
 
-  /** Counts a refusal with a custom explanation, such as an exhausted quota within the resource. */
+  /**
+   * Counts a refusal with a custom explanation, for example that one kind of request has used up
+   * its share of the resource.
+   */
   public String refuse(Resource resource, String explanation) {
     Refusals counted = refusals(resource);
     long now = nanos.getAsLong();

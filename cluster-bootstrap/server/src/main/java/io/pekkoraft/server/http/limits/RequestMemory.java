@@ -104,7 +104,10 @@ public final class RequestMemory {
         : limits.refusal(Resource.BUFFERS);
   }
 
-  /** Lets the budget drop the client if it is slow, until {@link #bodyArrived}. */
+  /**
+   * Lets the budget drop the client if it sends the body slowly. This applies until {@link
+   * #bodyArrived} is called.
+   */
   public void awaitBody() {
     lease.dropWhenSlow(dropConnection);
   }
@@ -164,7 +167,8 @@ public final class RequestMemory {
               if (left.isNegative() || left.isZero()) {
                 return refused(new Outcome.TimedOut(timeout));
               }
-              int allowed = bytes.getAsInt() + bytes.getAsInt() / 8; // it may grow meanwhile
+              int allowed =
+                  bytes.getAsInt() + bytes.getAsInt() / 8; // the answer may grow meanwhile
               if (!lease.resize((long) ANSWER_COPIES * allowed)) {
                 return refused(refuse(Resource.BUFFERS));
               }
@@ -207,7 +211,8 @@ public final class RequestMemory {
       return limits.refusal(Resource.BUFFERS);
     }
     lease.force(bytes);
-    // Each slice is copied, because it would retain the whole array while a slow client reads it.
+    // Each slice is copied. Otherwise it would keep the whole array in memory while a slow client
+    // reads the slice.
     Source<ByteString, ?> pieces =
         Source.range(0, data.size() - 1, MemoryBudget.FREE_BYTES)
             .map(from -> data.slice(from, from + MemoryBudget.FREE_BYTES).compact());

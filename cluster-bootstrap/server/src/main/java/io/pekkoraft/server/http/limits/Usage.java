@@ -5,7 +5,8 @@ import java.util.Locale;
 /**
  * A node's usage of one limited resource, at one instant.
  *
- * @param used in the resource's {@link Resource#unit}; may be a little above the limit
+ * @param used the amount in use, in the resource's {@link Resource#unit}; may be a little above the
+ *     limit
  * @param isFull whether requests that need more of the resource are being refused
  * @param refusals the number of requests refused or dropped for lack of the resource since startup
  * @param advice the consequence of a full resource, and the remedy

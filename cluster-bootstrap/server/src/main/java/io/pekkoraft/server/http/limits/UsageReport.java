@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 public final class UsageReport {
   private UsageReport() {}
 
-  /** Lists each resource as a queue, and gives a reason for each one that is full. */
+  /**
+   * Adds each resource to the explanation's list of queues. For each resource that is full, it also
+   * adds a description of the problem to the status's reason.
+   */
   public static Explanation addTo(Explanation why, List<Usage> usage) {
     Set<String> labels =
         usage.stream().map(one -> one.resource().label()).collect(Collectors.toSet());
@@ -39,8 +42,9 @@ public final class UsageReport {
   }
 
   /**
-   * Converts a usage to a queue entry. The entry is at its limit if and only if the resource is
-   * full, because that is how readers of the report detect a full resource.
+   * Converts a usage to a queue entry. Readers of the report take an entry that is at its limit to
+   * mean that the resource is full. So the entry is set to its limit if the resource is full, and
+   * is kept below it otherwise.
    */
   private static Explanation.Queue queue(Usage usage) {
     long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);

@@ -52,8 +52,8 @@ public final class Bodies {
   }
 
   /**
-   * Like {@link #readLarge}, but passes the body as one array. Use it only for bodies up to the
-   * size of a value.
+   * Like {@link #readLarge}, but passes the body as one array. Use it only for bodies that are no
+   * larger than the maximum size of a stored value.
    */
   public CompletionStage<HttpResponse> read(
       HttpRequest request,
@@ -103,8 +103,9 @@ public final class Bodies {
    * Collects a body. Memory is reserved as the bytes arrive, so a client cannot claim memory just
    * by announcing a length. After a refusal, the rest of the body is discarded.
    *
-   * <p>The bytes are kept in blocks. G1 does not move large arrays, so a heap that holds large
-   * values can lack room for one array of 8 MiB although a quarter of it is free.
+   * <p>The bytes are kept in blocks. The G1 collector does not move large arrays, so large values
+   * fragment the heap. A single array of 8 MiB may then not fit, even if a quarter of the heap is
+   * free.
    */
   private static final class Body {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -136,7 +137,10 @@ public final class Bodies {
       return this;
     }
 
-    /** Adds a block. Block sizes grow with the body, but do not exceed its remaining length. */
+    /**
+     * Adds a block. Blocks get larger as more of the body arrives, but a block is never larger than
+     * the rest of the body.
+     */
     private void addBlock(int waitingBytes) {
       ByteString full = take();
       int size =

@@ -21,7 +21,7 @@ import java.util.function.Function;
 public final class CatchUpCheck {
   private static final long UNCHECKED_BYTES = 1 << 20;
 
-  /** The approximate overhead of a key, a lock or an idempotency key. */
+  /** The approximate memory overhead of one stored key, lock or idempotency key. */
   private static final long BYTES_PER_ITEM = 512;
 
   private static final byte[] SMALL_QUERY = Layout.query(new Query(Query.Kind.CHANGED, "", "", 0));
@@ -32,7 +32,7 @@ public final class CatchUpCheck {
   /** The value of {@link #arrived} when the latest successful read began. */
   private final AtomicLong checked = new AtomicLong();
 
-  /** Counts a write, and returns whether it may go on without waiting. */
+  /** Counts a write, and returns whether the write may proceed without waiting for a read. */
   public boolean isRecentAfter(long bytes, int items) {
     return arrived.addAndGet(bytes + items * BYTES_PER_ITEM) - checked.get() <= UNCHECKED_BYTES;
   }
@@ -43,7 +43,8 @@ public final class CatchUpCheck {
    * @param bytes the full size of the write, since a stale state cannot tell how much data it
    *     replaces
    * @param items the number of keys or locks that it writes
-   * @param write decides on admission and proposes, within the time that is left
+   * @param write checks whether the store has room, and proposes the write; it is given the time
+   *     that is left
    * @param refused builds the result if this node fails to catch up, in which case nothing is
    *     proposed
    */

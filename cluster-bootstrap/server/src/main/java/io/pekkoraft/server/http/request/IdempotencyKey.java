@@ -77,8 +77,8 @@ public record IdempotencyKey(String text, Duration keptFor) {
 
   /**
    * Returns the key for one command of a multi-command request. The result can collide with a key
-   * that a client has chosen. The format must not change even so, or a retry at a node of another
-   * release would apply the command twice.
+   * that a client has chosen. Despite that, the format must not change. Otherwise a retry at a node
+   * that runs another release would apply the command twice.
    */
   private String ofPart(int part) {
     return part == 0 ? text : text + "/" + part;

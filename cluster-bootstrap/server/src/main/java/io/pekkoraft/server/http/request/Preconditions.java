@@ -15,10 +15,10 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The headers {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13). The entity tag of
- * a map's key is its revision in quotes; nothing else has one.
+ * The headers {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13). Only the keys of
+ * maps have an entity tag, which is the key's revision in quotes.
  *
- * @param ifMatch entity tags as they were sent, or a star; empty without the header
+ * @param ifMatch the entity tags as they were sent, or {@code *}; empty if the header is absent
  */
 public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   private static final String ANY = "*";

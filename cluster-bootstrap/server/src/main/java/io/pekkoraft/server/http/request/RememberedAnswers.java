@@ -38,8 +38,8 @@ public final class RememberedAnswers {
   private static final String PREFIX = "/idempotency/";
 
   /**
-   * Limits the wait, because a node that has just removed itself may never learn that its response
-   * was stored.
+   * How long to wait until the response is stored. The wait is limited because a node that has just
+   * removed itself from the group may never learn that the response was stored.
    */
   private static final Duration WAIT_FOR_STORING = Duration.ofSeconds(2);
 
@@ -55,7 +55,7 @@ public final class RememberedAnswers {
   }
 
   /**
-   * @param request carries the request out; its successful answer is 200 with a short JSON body
+   * @param request performs the request; on success, it must answer with 200 and a short JSON body
    */
   public CompletionStage<HttpResponse> answer(
       Route.Call call, byte[] body, Supplier<CompletionStage<HttpResponse>> request) {
@@ -65,7 +65,8 @@ public final class RememberedAnswers {
     }
     String key = PREFIX + call.once().text();
     String digest = digest(call, body);
-    // If only storing the response times out, the client still gets the response.
+    // If the request finishes in time but storing its response does not, the client still gets the
+    // response.
     CompletableFuture<HttpResponse> done = new CompletableFuture<>();
     return lookUp(group, key, digest)
         .thenCompose(
