@@ -116,7 +116,9 @@ public final class JournalGroup implements SystemService {
     return settings;
   }
 
-  /** Returns this process's groups, with their data directory and disk. */
+  /**
+   * Returns this process's groups, which also give access to the data directory and its disk space.
+   */
   public LocalGroups localGroups() {
     return localGroups;
   }
@@ -254,7 +256,7 @@ public final class JournalGroup implements SystemService {
     return outlived;
   }
 
-  /** Returns clients with boot ids of their own, which the caller has to close. */
+  /** Returns new clients that have their own boot ids. The caller has to close the clients. */
   public JournalClients separateClients() {
     List<GroupRoute> groups = partitions.stream().map(JournalPartition::group).toList();
     return new JournalClients(here.system(), settings.partitioning(), groups, settings.client());
@@ -265,7 +267,10 @@ public final class JournalGroup implements SystemService {
     return partitions.stream().flatMap(it -> it.member().stream()).toList();
   }
 
-  /** Completes when the journal is ready, as {@link JournalReadiness} defines that. */
+  /**
+   * Completes when the journal is ready, as defined by {@link JournalReadiness}. It does not wait
+   * for an import to release its lock on the journal.
+   */
   public CompletionStage<Done> whenReady(Duration timeout) {
     ClientScheduler clock = ClientScheduler.of(here.system());
     long endNanos = clock.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();

@@ -58,7 +58,10 @@ final class JournalMeters {
         agent::movesGivenUp);
   }
 
-  /** Returns the size of a store. Files that its commits share through hard links count once. */
+  /**
+   * Returns the size of a store's directory. The store's commits (checkpoints on disk) share files
+   * through hard links, and each such file counts once.
+   */
   static double size(Path directory) {
     Map<Object, Long> sizes = new HashMap<>();
     try {

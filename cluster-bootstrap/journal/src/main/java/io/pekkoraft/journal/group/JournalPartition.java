@@ -57,7 +57,10 @@ import org.jspecify.annotations.Nullable;
  * move.
  */
 public final class JournalPartition implements SystemGroup, LocalReplica {
-  /** How long a purge step waits for its commit, and for a backup that uses the old files. */
+  /**
+   * How long one step of a purge waits for the store to commit, and for the end of a backup that
+   * still reads the old files.
+   */
   private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
 
   /** The copy of the partition in this process. A witness never opens its store. */
@@ -148,21 +151,21 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
               }
               var page = JournalPage.decode(lock.answer(), MigrationLock::read, 0, 0);
               return page.items().get(0).mode() == MigrationLock.Mode.IMPORT
-                  ? "the journal is being imported, and is backed up when that is complete"
+                  ? "the journal is being imported, and is backed up when the import is complete"
                   : "";
             });
   }
 
   /**
-   * Does nothing. Entities must still be able to write, because Cluster Sharding hands them over
-   * later in the shutdown.
+   * Does nothing. Entities must still be able to write, because Cluster Sharding moves them to
+   * other nodes only later in the shutdown.
    */
   @Override
   public CompletionStage<Done> leave(Duration timeout) {
     return CompletableFuture.completedFuture(Done.done());
   }
 
-  /** Returns the route for the journal's clients. It is never replaced. */
+  /** Returns the route for the journal's clients. Every call returns the same object. */
   GroupRoute group() {
     GroupRoute present = route;
     return present == null ? startOnce() : present;
@@ -228,7 +231,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     OrderedStore.Committer committer =
         () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
-        ConditionWait.forRemovals(here.system(), ofMember, timeout) // the member also catches up
+        ConditionWait.forRemovals(
+                here.system(), ofMember, timeout) // also waits for a lagging member
             .whenComplete((page, failure) -> ofMember.close())
             .thenCompose(
                 areRemoved ->
@@ -252,7 +256,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     if (present == null) {
       return CompletableFuture.completedFuture(Done.done());
     }
-    // A member checks for damage only after a request, so send one in case it is idle.
+    // A member checks its store for damage only after a request. It may be idle, so send it a
+    // query.
     byte[] query = new PageQuery.LastStamp().encode();
     return present
         .store()

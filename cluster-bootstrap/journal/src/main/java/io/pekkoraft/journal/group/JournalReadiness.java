@@ -23,19 +23,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines whether the journal is ready in this process, for the health check and for {@code
- * whenReady}. Safe to use from any thread. The journal is ready if all of this holds:
+ * whenReady}. Safe to use from any thread. The journal is ready if all of these conditions hold:
  *
  * <ul>
  *   <li>Each replica that this node should have is ready.
- *   <li>Each partition has answered once since the start, and at least one works now. If all had to
- *       work, one failed partition would make every node unready.
- *   <li>No {@link WorkTrial} fails to read a partition that this node stores.
+ *   <li>Each partition has answered at least once since this process started, and at least one
+ *       partition works now. If all had to work, one failed partition would make every node
+ *       unready.
+ *   <li>Each partition that this node stores passes the test read of its {@link WorkTrial}.
  *   <li>No partition is locked by an import.
  * </ul>
  *
- * <p>A process without a member stays alive, though not ready, while it cannot find the journal
- * that it has been using. If the members were started without their volumes, they have formed a
- * new, empty journal, and a restart could make this process adopt it.
+ * <p>If a process without a member cannot find the journal that it has been using, it reports that
+ * it is alive but not ready, so that it is not restarted. The members may have started without
+ * their volumes and formed a new, empty journal. After a restart, this process could adopt that
+ * journal.
  */
 final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();
@@ -71,7 +73,7 @@ final class JournalReadiness {
     WorkTrial.drive(scheduler, trials);
   }
 
-  /** Says why some entities of this process cannot work; empty if nothing shows that. */
+  /** Says why some entities of this process cannot work; empty if no problem is known. */
   String obstacle() {
     return locks.containsValue(MigrationLock.Mode.IMPORT)
         ? LOCKED
@@ -126,11 +128,11 @@ final class JournalReadiness {
         all = all.and(new RaftHealth(true, false, partition.name() + " has not answered yet"));
       }
     }
-    // An import refuses the read of a trial too.
+    // The trials are ignored during an import, because its lock also blocks their reads.
     return all.ready() && !isImporting ? ofTrials() : all;
   }
 
-  /** Reads the partition's lock, and completes with whether the partition works. */
+  /** Reads and caches the partition's migration lock, and completes with the partition's health. */
   private CompletionStage<RaftHealth> ask(JournalPartition partition) {
     LocalMember own = partition.isWitness() ? null : partition.hosted();
     if (own == null) {
@@ -161,7 +163,7 @@ final class JournalReadiness {
     return health;
   }
 
-  /** Returns the health of a member, with the name of its group. */
+  /** Returns the health of a member. If the member is not ready, the reason names its group. */
   static CompletionStage<RaftHealth> ofMember(String group, @Nullable LocalMember member) {
     if (member == null) {
       return completedFuture(RaftHealth.GOOD);

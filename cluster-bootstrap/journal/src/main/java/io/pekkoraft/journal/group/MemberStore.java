@@ -16,9 +16,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that is opened lazily, when the local member first needs its state. So the slow opening
- * runs on the state machine's thread, a failure shows in the member's status, and a member that
- * replaces a damaged one gets a new store.
+ * A store that is opened lazily, when the local member first needs its state. Opening is slow, and
+ * this way it runs on the state machine's thread, where a failure is reported in the member's
+ * status. Also, a member that replaces a damaged member gets a new store.
  *
  * <p>The store is inside the group's directory, so that it is lost, set aside and recovered
  * together with the log.

@@ -18,7 +18,9 @@ public final class OutlivedEntities {
   private static final Logger LOG = LoggerFactory.getLogger(OutlivedEntities.class);
   private static final Duration STOP_WITHIN = Duration.ofMinutes(1);
 
-  /** Bounds the memory if an application's ids do not begin with a type. */
+  /**
+   * Bounds the memory use if the application's persistence ids do not begin with an entity type.
+   */
   private static final int MAX_TYPES = 10_000;
 
   private final ActorSystem<?> system;
@@ -50,7 +52,7 @@ public final class OutlivedEntities {
                 (stopped, failure) -> {
                   if (failure != null) {
                     LOG.warn(
-                        "An entity has outlived a restore, so restart this node: {}",
+                        "An entity could not be stopped after a restore, so restart this node: {}",
                         failure.toString());
                   } else if (!stopped.isEmpty()) {
                     LOG.info(

@@ -43,7 +43,8 @@ final class PartitionCountCheck {
   }
 
   /**
-   * Returns {@code ready}, with a more specific failure if another process has a different count.
+   * Returns a stage that completes like {@code ready}. If that fails and another process has a
+   * different partition count, the failure reports the difference.
    */
   static CompletionStage<Done> explain(
       ActorSystem<?> system,

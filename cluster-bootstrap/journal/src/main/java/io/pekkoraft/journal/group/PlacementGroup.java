@@ -87,8 +87,8 @@ final class PlacementGroup implements SystemGroup {
   }
 
   /**
-   * Rejects turning placement off, because the listed nodes would then re-create the partitions
-   * that have moved away.
+   * Throws if placement was used before and is now turned off. The nodes in the configured member
+   * list would otherwise re-create the partitions that have moved to other nodes.
    */
   static void requireNeverUsed(String journal, List<String> held) {
     if (held.contains(PartitionNames.placementGroupOf(journal))) {
@@ -120,7 +120,10 @@ final class PlacementGroup implements SystemGroup {
     return true;
   }
 
-  /** Entities do not need this group, so {@link #healthOfReplicas} applies a weaker check. */
+  /**
+   * Entities do not need this group, so it is left out of the usual readiness check. {@link
+   * #healthOfReplicas} applies a weaker one.
+   */
   @Override
   public boolean decidesReadiness() {
     return false;
@@ -193,8 +196,8 @@ final class PlacementGroup implements SystemGroup {
   }
 
   /**
-   * Waits until the local replicas that have just moved away are deleted. Such a replica would
-   * count as hosted here, but could not change its group's membership.
+   * Waits until this process has deleted its copies of the partitions that have just moved away.
+   * Such a copy would count as hosted here, but could not change its group's membership.
    */
   private CompletionStage<Done> afterDeletions(Duration longest) {
     CompletableFuture<Done> over =

@@ -14,7 +14,10 @@ public final class ProjectionProgress {
   /** Long enough that a single restart or a slow envelope does not count as stuck. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
-  /** A restarted projection counts as recovered if it receives no envelope for this long. */
+  /**
+   * A projection that was restarted after a failure counts as recovered if it receives no envelope
+   * for this long.
+   */
   private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** A projection counts as caught up if it receives no further envelope for this long. */
@@ -45,7 +48,10 @@ public final class ProjectionProgress {
     this.time = time;
   }
 
-  /** Registers a run. It may outlive its actor, because a handler cannot be interrupted. */
+  /**
+   * Registers one run of the projection, which lasts until {@code ended} completes. A run may
+   * outlive its actor, because a handler cannot be interrupted.
+   */
   public synchronized void runsUntil(CompletionStage<?> ended) {
     runsEnded = CompletableFuture.allOf(runsEnded, ended.toCompletableFuture());
   }
@@ -69,7 +75,10 @@ public final class ProjectionProgress {
     revision = stored;
   }
 
-  /** Records a revision that the projection stored itself, or that left the offset unchanged. */
+  /**
+   * Records a new revision of the stored offset. Either the projection wrote it, or the write left
+   * the offset unchanged.
+   */
   public synchronized void saved(long stored) {
     if (comesFrom(stored - 1)) {
       revision = stored;
@@ -77,8 +86,8 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Returns whether all envelopes between this revision's offset and the latest envelope were
-   * handled.
+   * Returns whether the current progress is based on the given revision of the stored offset. If
+   * so, all envelopes between that offset and the latest envelope were handled.
    */
   public synchronized boolean comesFrom(long stored) {
     return revision == stored;
@@ -166,8 +175,9 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Like {@link #lag}, but uses the processing time as a lower bound if the envelope has no
-   * creation time. Empty only if the projection cannot receive envelopes.
+   * Like {@link #lag}, but if the envelope has no creation time, returns the time spent on the
+   * envelope so far, which is a lower bound of its age. Empty only if the projection cannot receive
+   * envelopes.
    */
   synchronized Optional<Duration> leastLag() {
     return getsEnvelopes() ? Optional.of(lag().orElseGet(this::stalled)) : Optional.empty();
@@ -189,8 +199,8 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Returns why the projection is stuck, as text to follow its name, or an empty string. The text
-   * contains no entity id, because every status page shows it.
+   * Returns why the projection is stuck, or an empty string if it is not. The text is meant to
+   * follow the projection's name. It appears on every status page, so it contains no entity id.
    */
   synchronized String trouble() {
     Duration stalled = stalled();

@@ -41,7 +41,7 @@ public final class ProjectionWatch implements Extension {
     return ID.apply(system);
   }
 
-  /** Returns the same object for all starts of a projection. */
+  /** Returns the progress of a projection. The same object is kept when the projection restarts. */
   public synchronized ProjectionProgress progressOf(ProjectionName projection) {
     ProjectionProgress known = projections.get(projection);
     if (known != null) {
@@ -53,7 +53,10 @@ public final class ProjectionWatch implements Extension {
     return added;
   }
 
-  /** Unlike {@link #progressOf}, this adds no meters for a projection that never ran here. */
+  /**
+   * Completes when all runs of the projection so far have ended. Unlike {@link #progressOf}, this
+   * adds no meters for a projection that never ran here.
+   */
   public synchronized CompletableFuture<Void> whenRunsEnded(ProjectionName projection) {
     ProjectionProgress known = projections.get(projection);
     return known == null ? CompletableFuture.allOf() : known.whenRunsEnded();

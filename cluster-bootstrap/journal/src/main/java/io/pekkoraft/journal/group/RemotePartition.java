@@ -37,8 +37,8 @@ final class RemotePartition {
   private final @Nullable String placementGroup;
 
   /**
-   * @param placementGroup the group whose members are the storage nodes; null if this process knows
-   *     them without asking
+   * @param placementGroup the group whose members are the storage nodes; null if this process need
+   *     not ask that group for their addresses
    */
   RemotePartition(
       ProcessContext here, String name, EpochRoute group, @Nullable String placementGroup) {
@@ -49,8 +49,8 @@ final class RemotePartition {
   }
 
   /**
-   * Checks the health with a linearizable read. Like an entity's requests, it needs a leader and a
-   * majority.
+   * Checks the health with a linearizable read. Like an entity's requests, such a read needs a
+   * leader and a majority.
    */
   CompletionStage<RaftHealth> health() {
     return group
@@ -74,7 +74,10 @@ final class RemotePartition {
             : ". If the members run, check that they have the same " + Partitioning.SETTING);
   }
 
-  /** Returns the explanation of the most advanced member that answers, and fails if none does. */
+  /**
+   * Asks the members to explain their state, and returns the answer with the highest commit index.
+   * Fails if no member answers.
+   */
   CompletionStage<Explanation> why() {
     return addresses()
         .thenCompose(this::withStorageNodes)
@@ -82,7 +85,10 @@ final class RemotePartition {
         .thenApply(Optional::orElseThrow);
   }
 
-  /** Adds the storage nodes, because the partition may have moved off all listed nodes. */
+  /**
+   * Adds the addresses of the storage nodes, because the partition may no longer be on any of the
+   * {@code listed} nodes.
+   */
   private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
     if (placementGroup == null) {
       return CompletableFuture.completedFuture(listed);
@@ -108,7 +114,10 @@ final class RemotePartition {
     return best;
   }
 
-  /** Asks each known process for its groups, and calls back with its address and their names. */
+  /**
+   * Asks each known process for its groups, and calls {@code answer} with the process's address and
+   * the group names.
+   */
   void askForGroups(BiConsumer<String, List<String>> answer) {
     var unused =
         addresses()

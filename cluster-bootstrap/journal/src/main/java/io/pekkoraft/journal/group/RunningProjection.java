@@ -12,7 +12,8 @@ public interface RunningProjection {
    * finish its envelope within {@code patience}, the change is made without waiting further.
    *
    * @param moves whether the change moves the projection away from its current envelope
-   * @return the result of the change. It never completes if the actor has stopped already
+   * @return a stage with the result of the change. It never completes if the projection's actor has
+   *     already stopped
    */
   CompletionStage<Done> whileStopped(
       Supplier<CompletionStage<Done>> change, boolean moves, Duration patience);

@@ -22,12 +22,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Stops this node's sharded entities, so that they forget a state that is no longer stored.
- * Sharding starts each again with its next message.
+ * Stops this node's sharded entities, so that they forget a state that is no longer stored. Cluster
+ * Sharding restarts each entity when its next message arrives.
  *
- * <p>The journal does not know its actors: a store of durable states never sees them. So an entity
- * is found by its path, and only if its persistence id is {@code type|id}. Singletons are left
- * alone, because nothing would start them again.
+ * <p>The journal has no references to the entities, because Pekko does not pass them to a durable
+ * state store. So this class finds an entity by its actor path, which works only if the persistence
+ * id has the form {@code type|id}. Singletons are left alone, because nothing would start them
+ * again.
  */
 public final class ShardedEntities {
   private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
@@ -42,7 +43,8 @@ public final class ShardedEntities {
   }
 
   /**
-   * Stops the entities without their stop messages, whose handlers could store the old state again.
+   * Stops the entities directly. It does not send their stop messages, because an entity that
+   * handles one could store its old state again.
    *
    * @param isOutdated selects entities by their persistence ids
    * @return a stage with the ids of the stopped entities, which completes when they have ended
@@ -91,7 +93,10 @@ public final class ShardedEntities {
         : List.of();
   }
 
-  /** Coordinators and the helpers of shards have paths of the same shape as entities. */
+  /**
+   * Recognizes Cluster Sharding's own actors, such as coordinators, whose paths look like the paths
+   * of entities.
+   */
   private static boolean belongsToSharding(ActorRef actor) {
     return actor instanceof ActorRefWithCell local
         && local

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Commits a partition's store periodically and when free disk space shrinks. Files that RocksDB has
- * replaced stay on disk until the next commit. They contain deleted data, and can fill the disk
- * even without writes, because RocksDB rewrites all files of the same age together. Watching the
- * free space avoids having to track those files.
+ * Commits a partition's store, that is, makes its current state durable. This happens periodically
+ * and when free disk space shrinks. Files that RocksDB has replaced stay on disk until the next
+ * commit, and still contain deleted data. They can fill the disk even without writes, because
+ * RocksDB rewrites files when they reach a certain age, and many reach it together. This class
+ * watches the free space, so that it need not track those files.
  */
 final class StoreCommits {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
@@ -28,7 +29,7 @@ final class StoreCommits {
   private final DiskSpace disk;
   private final Supplier<@Nullable LocalMember> hosted;
 
-  /** The peak free space since the last commit that a drop in free space triggered. */
+  /** The peak free space since {@link #commitIfRoomHasShrunk} last triggered a commit. */
   private long mostFreeBytes;
 
   StoreCommits(ProcessContext here, DiskSpace disk, Supplier<@Nullable LocalMember> hosted) {
@@ -59,7 +60,7 @@ final class StoreCommits {
 
   /**
    * Commits when half of the free space above the low-disk threshold is used up, so that replaced
-   * files never make the disk low.
+   * files never push the free space below that threshold.
    */
   private void commitIfRoomHasShrunk() {
     DiskSpace.Reading now = disk.recent();

@@ -45,8 +45,10 @@ final class VoterReporter {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * A log that cannot get its next segment still has room for about an eighth of one. The report of
-   * the low disk must fit into that, or the log is full for recoveries and deletions too.
+   * How often the disk is checked while one log segment's worth of data is stored. When the log
+   * cannot allocate its next segment, about an eighth of a segment is still free. The low disk must
+   * be reported before that space is used up. Otherwise the log has no room for the recoveries of
+   * entities or for deletions either.
    */
   private static final int CHECKS_PER_SEGMENT = 32;
 
@@ -73,7 +75,10 @@ final class VoterReporter {
             / CHECKS_PER_SEGMENT;
   }
 
-  /** Counts stored bytes, because a burst can use up the room between two timed checks. */
+  /**
+   * Counts the stored bytes, and checks the disk after every {@code checkAfterBytes}. The periodic
+   * checks are not enough, because a burst of writes can fill the disk between two of them.
+   */
   void stored(int bytes) {
     uncheckedBytes += bytes;
     if (uncheckedBytes < checkAfterBytes) {
@@ -153,7 +158,10 @@ final class VoterReporter {
         neededOf(stores, members));
   }
 
-  /** Returns how many voters with a store form a majority together with the witnesses. */
+  /**
+   * Returns how many voters that have a store are needed for a majority, if all witnesses count
+   * towards it.
+   */
   private static int neededOf(List<NodeId> stores, Configuration members) {
     return IntStream.range(1, stores.size())
         .filter(

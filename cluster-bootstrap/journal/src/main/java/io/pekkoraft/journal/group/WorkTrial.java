@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
  * Finds out whether the entities of this process can use a partition. Thread-safe.
  *
  * <p>A failed request proves little, because the entity may be at fault, or the trouble may have
- * passed. So it only starts a trial: a read of the store and a command that stores no data, sent
- * through the entities' client with their retries and their timeout. A failed trial is repeated
- * until one succeeds, so a node that gets no traffic recovers too. Nothing is sent while requests
- * succeed, which lets an idle partition sleep.
+ * passed. So a failure only starts a trial, which consists of a read of the store and a command
+ * that stores no data. Both go through the entities' client, with the same retries and timeout as
+ * an entity's requests. A failed trial is repeated until one succeeds, so a node that gets no
+ * traffic recovers too. Nothing is sent while requests succeed, which lets an idle partition sleep.
  */
 final class WorkTrial {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -25,7 +25,10 @@ final class WorkTrial {
   /** The number of intervals after which failed requests are forgotten. */
   private static final int MEMORY_INTERVALS = 15;
 
-  /** The number of intervals with failed requests that counts as an overload, if trials succeed. */
+  /**
+   * If requests fail in this many intervals although the trials succeed, the partition counts as
+   * overloaded.
+   */
   private static final int OVERLOAD_INTERVALS = 5;
 
   private final String partition;
@@ -61,7 +64,8 @@ final class WorkTrial {
       overloads.sample(client.failures(Reason.UNAVAILABLE) + client.failures(Reason.OVERLOADED));
     }
 
-    // With any other reason, the partition has answered, or the request was never sent.
+    // Only these two kinds of failure start a trial. Any other kind means that the partition has
+    // answered, or that the request was never sent.
     long failed = client.failures(Reason.UNAVAILABLE) + client.failures(Reason.INVALID);
     if (failed > failures || !hasPassed) {
       failures = failed;
@@ -76,8 +80,9 @@ final class WorkTrial {
   }
 
   /**
-   * Any command starts the partition's clock, after which an import cannot keep its offsets. So a
-   * process that has only read sends none.
+   * Sends the trial's command, unless this process has never tried to write. Any command starts the
+   * partition's clock, and after that an import can no longer keep the original offsets of the
+   * events.
    */
   private CompletableFuture<RaftHealth> write() {
     return client.hasTriedToWrite()
@@ -93,7 +98,10 @@ final class WorkTrial {
         true, false, partition + ": entities cannot recover or persist. " + messageOf(thrown));
   }
 
-  /** The read has reached the leader, so another node would be no better off. */
+  /**
+   * Keeps this node ready. The trial's read has reached the leader, so writes would fail on other
+   * nodes too.
+   */
   private RaftHealth afterFailedWrite(Throwable thrown) {
     return readyBut("answers reads, but writes fail. It may be overloaded. " + messageOf(thrown));
   }

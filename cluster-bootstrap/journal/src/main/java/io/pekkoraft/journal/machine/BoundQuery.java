@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * may answer it.
  *
  * @param condition null in state machine version 1
- * @param cachedHead a copy of the queried id's cached head, or null to read it from the store
+ * @param cachedHead a copy of the cached metadata for the queried persistence id, or null to read
+ *     the metadata from the store
  * @param maxKeys the maximum number of keys to scan
  */
 record BoundQuery(
@@ -26,8 +27,8 @@ record BoundQuery(
     int maxKeys)
     implements SlowQueries.Captured {
   /**
-   * One second, as a range of stamps. Writes that are this recent are almost always still in
-   * memory.
+   * One second, expressed as a difference between two {@link Stamps stamps}. Writes that are this
+   * recent are almost always still in memory.
    */
   private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
 

@@ -3,7 +3,11 @@ package io.pekkoraft.journal.machine;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
 
-/** The metadata of a persistence id: its sequence numbers, its owner and its latest write. */
+/**
+ * The metadata of a persistence id: its sequence numbers, its owner and its latest write. A process
+ * becomes the owner by sending an {@code Open} request when its entity recovers. Each process
+ * numbers its requests, and that number is called the request count.
+ */
 final class EntityHead {
   /** The highest sequence number that was ever stored, or 0. */
   long highest;
@@ -31,8 +35,8 @@ final class EntityHead {
   long writerCount;
 
   /**
-   * For an id without events, the serial number of its latest {@code Open}. {@link EventTable} uses
-   * it to expire the head.
+   * For an id without events, the position of its latest {@code Open} among all {@code Open}
+   * requests for such ids. {@link EventTable} uses it to expire the head.
    */
   long emptyOpen;
 

@@ -81,8 +81,9 @@ final class EntitySnapshotTable {
     if (headers.isEmpty()) {
       return OperationResult.DONE;
     }
-    // The sender must retry with the newest sequence number, so that a delayed duplicate of
-    // "delete all" cannot delete newer snapshots of another process.
+    // If the upper bound is above the newest snapshot, the sender must retry with that snapshot's
+    // sequence number as the bound. Otherwise a delayed duplicate of "delete all" could delete
+    // snapshots that another process has saved since.
     long newest = headers.remove(0).sequenceNr();
     if (criteria.maxSequenceNr() > newest) {
       return continueWith(newest);
@@ -154,7 +155,10 @@ final class EntitySnapshotTable {
     }
   }
 
-  /** Returns the count of the id's latest request if it came from the given boot id, or else 0. */
+  /**
+   * Returns the serial number of the latest request for the id, or 0 unless that request came from
+   * the given boot id.
+   */
   private long lastCount(String id, long bootId) {
     byte[] value = store.get(StoreKeys.lastSnapshotRequest(id));
     if (value == null) {

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 /**
  * Removes the keys of deleted events. Work that exceeds a command's budget is stored in a list of
  * pending removals, which a timer processes later. The deletion itself takes effect at once, so
- * that no recovery replays half a history. Queries that do not read the id's {@link EntityHead}
- * must check the list.
+ * that a recovering entity never sees a partly finished deletion. The id's {@link EntityHead}
+ * records which events are deleted. A query that does not read the head must check the list
+ * instead.
  */
 final class EventRemovals {
   /** The events with {@code after < sequenceNr <= upTo} are deleted, but still have their keys. */

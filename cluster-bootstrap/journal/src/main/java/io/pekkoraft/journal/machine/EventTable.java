@@ -62,9 +62,10 @@ final class EventTable {
   }
 
   /**
-   * Assigns the next slot of a ring buffer to an id that is opened without events. The head that
-   * had the slot is removed, unless it has been used since. Clients can open arbitrary ids, and the
-   * ring bounds the number of empty heads at any request rate without needing a clock.
+   * Assigns the next slot of a ring buffer to an id that is opened but has no events. The {@link
+   * EntityHead} of the id that had the slot before is removed, unless that id has been opened again
+   * or written since. Clients can open arbitrary ids, so the number of such empty heads needs a
+   * bound. The ring provides one at any request rate, and needs no clock.
    */
   private long takeRingSlot(String id) {
     long number = ++counters.emptyOpens;
@@ -210,7 +211,7 @@ final class EventTable {
   }
 
   /**
-   * @param isDeleted tests the key of an event
+   * @param isDeleted tells from an event's key whether the event is deleted
    */
   static byte[] eventsAfter(
       StoreView store, StampScan scan, Predicate<byte[]> isDeleted, PageQuery.EventsAfter query) {

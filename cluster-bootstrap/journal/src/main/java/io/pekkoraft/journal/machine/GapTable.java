@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the partition's {@link OffsetGap}s permanently. The gap that a restore leaves is open,
- * without an upper bound, until the partition's clock first advances.
+ * Stores the partition's {@link OffsetGap}s permanently. A restore leaves a gap that is open, which
+ * means that it has no upper bound yet. The gap is closed when the partition's clock next advances.
  */
 final class GapTable {
   private static final long OPEN = Long.MAX_VALUE;
@@ -38,7 +38,10 @@ final class GapTable {
     return epoch == 0 ? counters.epoch() : epoch;
   }
 
-  /** Opens a gap at the present clock if this epoch has replaced another one. */
+  /**
+   * Records the epoch. If it replaces another epoch, opens a gap that starts at the partition's
+   * current time.
+   */
   void noteEpoch(long named, JournalCounters counters) {
     if (named != 0 && named != epoch) {
       long before = epoch(counters);

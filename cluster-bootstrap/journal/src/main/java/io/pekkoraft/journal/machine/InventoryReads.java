@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers one query about what a partition holds: its ids, their sizes, or its last event. */
 final class InventoryReads {
-  /** Sorts after every sequence number and every text, since keys compare as unsigned bytes. */
+  /**
+   * A key suffix that sorts after every sequence number and every text, since keys compare as
+   * unsigned bytes.
+   */
   private static final long ABOVE_ALL = -1;
 
   private final StoreView store;
@@ -123,7 +126,7 @@ final class InventoryReads {
     long bytes = (long) key.length + value.length;
     if (table == Table.SNAPSHOTS) {
       SnapshotHeader header = SnapshotHeader.read(new FieldInput(value));
-      int last = header.parts() - 1; // all earlier parts have one size
+      int last = header.parts() - 1; // all other parts are equally long
       bytes += last * partBytes(header, 0) + partBytes(header, last);
     }
     return new IdSize(id, number, 1, bytes);

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalChanges {
   /**
-   * The minimum distance by which the clock jumps ahead after a restore, so that it passes the
-   * stamps of lost events. A single node with a wrong clock cannot have moved those stamps this far
-   * ahead.
+   * After a restore, the partition's clock jumps at least this far ahead of the time of day, so
+   * that it passes the timestamps of the lost events. A single node with a wrong clock cannot have
+   * moved those timestamps this far ahead.
    */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 
@@ -97,14 +97,15 @@ final class JournalChanges {
     }
     if (gaps.isOpen() && now != 0) {
       counters.jump(reports.timeForGap(batch), JUMP_MICROS);
-      // Another partition's clock may have advanced this one before the restore, so the gap must
-      // extend to that clock too.
+      // A Close operation advances this partition's clock to the time of another partition. That
+      // may also have happened in the history that the restore has lost, so the offset gap must
+      // extend to that time too.
       if (!batch.operations().isEmpty()
           && batch.operations().get(0) instanceof JournalOperation.Close close) {
         counters.close(close.micros());
       }
       gaps.close(counters.micros);
-      counters.limitLead(counters.micros); // resets the lead, which the jump has already applied
+      counters.limitLead(counters.micros); // so that advanceTo does not jump again
     }
     counters.advanceTo(now, batch.epoch());
     if (isVersion2) {
@@ -132,7 +133,7 @@ final class JournalChanges {
       return events.open(batch.bootId(), open, isVersion2 ? migration.generation() : -1);
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
       if (isVersion2 && !deletion.asOwner() && deletion.to() == 0) {
-        events.disown(deletion.persistenceId()); // a change of snapshots follows
+        events.disown(deletion.persistenceId()); // so the sender may change snapshots
       }
       return events.delete(batch, deletion, budget, isVersion2);
     } else if (operation instanceof JournalOperation.PutState put) {
@@ -144,9 +145,9 @@ final class JournalChanges {
   }
 
   /**
-   * Returns whether a full journal rejects the operation. Projection offsets are exempt, or
-   * handlers would receive the same events forever. Cluster Sharding's remembered entities are
-   * exempt too, or no entity could start and delete its data.
+   * Returns whether a full journal rejects the operation. Projection offsets are exempt, because
+   * handlers would otherwise receive the same events forever. Cluster Sharding's remembered
+   * entities are exempt too, because an entity must be able to start in order to delete its data.
    */
   private static boolean needsRoom(JournalOperation operation) {
     String id = operation.persistenceId();
@@ -157,8 +158,9 @@ final class JournalChanges {
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
     long before = counters.micros;
-    // Record an offset gap only before the first imported item. If the import began in version 1,
-    // a gap would wrongly include the items that are already stored.
+    // Record an offset gap only before the first imported item. An import that began in version 1
+    // has stored items without recording a gap, and a gap recorded now would wrongly include those
+    // items.
     Optional<OffsetGap.Cause> first =
         MigrationWrites.newOffsetsOf(operation)
             .filter(cause -> isVersion2 && !gaps.has(cause) && !migration.hasItems(cause));
@@ -179,7 +181,7 @@ final class JournalChanges {
       return OperationResult.FULL;
     }
     if (isVersion2 && !write.asOwner()) {
-      head.disown(); // an owner left from when fence-by-recovery was on would block snapshots
+      head.disown(); // fence-by-recovery is off, and an earlier owner would block snapshots
     }
     events.append(batch.bootId(), head, write);
     return OperationResult.DONE;

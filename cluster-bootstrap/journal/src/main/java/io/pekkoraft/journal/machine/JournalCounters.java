@@ -13,7 +13,10 @@ import io.pekkoraft.journal.store.StoreView;
  */
 final class JournalCounters {
 
-  /** The latest time to which a new epoch moves the clock. It leaves room for 2^51 more stamps. */
+  /**
+   * The upper limit for the clock's jump at the start of a new epoch. It leaves room for 2^51 more
+   * stamps.
+   */
   private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
 
   /**
@@ -25,10 +28,10 @@ final class JournalCounters {
   /** How many times an id without events was opened. */
   long emptyOpens;
 
-  /** How many snapshots of entities were begun. */
+  /** How many uploads of entity snapshots have started. */
   long blobs;
 
-  /** When to look for abandoned uploads next, or 0 if there are no uploads. */
+  /** The time of the next search for abandoned snapshot uploads, or 0 if there are no uploads. */
   long sweepMicros;
 
   /** The latest epoch seen in a command. */

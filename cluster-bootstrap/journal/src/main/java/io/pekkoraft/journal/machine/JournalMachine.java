@@ -63,7 +63,10 @@ public final class JournalMachine
 
   private static final String REMOVAL_TIMER = "removals";
 
-  /** The delay between two batches of key removals, which lets writes proceed. */
+  /**
+   * The pause between two rounds of removing the keys of deleted events. It lets writes proceed in
+   * between.
+   */
   private static final Duration REMOVAL_PAUSE = Duration.ofMillis(10);
 
   private final OrderedStore store;
@@ -75,7 +78,10 @@ public final class JournalMachine
   /** False during a change. After a failed change, it stays false until the state is reloaded. */
   private boolean isConsistent = true;
 
-  /** The store is not used before {@link #rollback}, and the caller has to close it. */
+  /**
+   * The machine does not use the store until {@link #rollback} is called. The caller has to close
+   * the store.
+   */
   public JournalMachine(OrderedStore store) {
     this(store, Bounds.DEFAULT);
   }
@@ -157,8 +163,9 @@ public final class JournalMachine
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
-    // Voter reports restart the timer, which can be lost when an operator skips a failing command.
-    // If every command restarted it, the timer would never fire in a busy journal.
+    // The removal timer can be lost when an operator skips a failing command, so the voters'
+    // periodic reports restart it. Other commands do not restart a running timer, because it would
+    // then never fire in a busy journal.
     boolean startsTimer =
         changes.removals.isEmpty()
             || batch.operations().stream().anyMatch(JournalOperation.Report.class::isInstance);
@@ -172,8 +179,8 @@ public final class JournalMachine
   }
 
   /**
-   * Fails if the log begins with a malformed command, which suggests that it belongs to an
-   * application's group of the same name.
+   * Fails if the log begins with a malformed command. Such a log probably belongs to an
+   * application's group that has the same name as the journal's group.
    */
   private void requireOwnLog(IllegalArgumentException malformed) {
     if (changes.counters.micros == 0) {
@@ -234,8 +241,8 @@ public final class JournalMachine
   }
 
   /**
-   * Hashes the clock and the counters, to detect a member whose clock diverges. Comparing results
-   * is not enough, because not all results contain the clock.
+   * Hashes the clock and the counters, to detect a member whose clock diverges. Comparing the
+   * results of commands is not enough, because not all of them contain the clock's value.
    */
   @Override
   public long hashOfState() {

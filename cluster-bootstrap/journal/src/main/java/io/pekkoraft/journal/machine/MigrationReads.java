@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the queries of an import or an export, and refuses those of the application during an
+ * Answers the queries of an import or an export, and refuses the application's queries during an
  * import.
  */
 final class MigrationReads {
@@ -23,8 +23,8 @@ final class MigrationReads {
 
   /**
    * Answers a migration query, or returns null for an ordinary query that is allowed. Snapshots can
-   * be loaded during an import, because the import verifies its copies. An entity still cannot
-   * recover, because its request for events is rejected.
+   * be loaded during an import, because the import reads them back to verify them. An entity still
+   * cannot recover, because its request for events is rejected.
    */
   static byte @Nullable [] answer(StoreView store, Predicate<byte[]> isDeleted, PageQuery query) {
     if (query instanceof PageQuery.Scan scan) {
@@ -42,7 +42,7 @@ final class MigrationReads {
             || query instanceof PageQuery.Condition;
     if (!isHarmless && lock(store).mode() == MigrationLock.Mode.IMPORT) {
       throw new IllegalArgumentException(
-          "an import has not finished. Start the application after it has");
+          "an import has not finished. Start the application after it has finished");
     }
     return null;
   }

@@ -45,9 +45,9 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns whether the operation gives new offsets to events or to durable states, or empty if it
-   * does neither. New offsets need an {@link OffsetGap}, so that queries reject the source's old
-   * offsets.
+   * Returns the kind of item, events or durable states, to which the operation gives new offsets,
+   * or empty if it assigns none. New offsets need an {@link OffsetGap}, so that queries reject
+   * offsets from the source journal.
    */
   static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ImportEvents imported

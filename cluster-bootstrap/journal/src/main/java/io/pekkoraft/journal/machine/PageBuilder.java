@@ -5,7 +5,7 @@ import io.pekkoraft.journal.protocol.JournalPage;
 
 /** Collects the items of an answer, up to a number of items and of bytes. */
 final class PageBuilder {
-  /** A page ends with the item that reaches this size. */
+  /** A page is full once its items take at least this many bytes. */
   static final int BYTES = 256 << 10;
 
   /** The maximum number of items in a page. */

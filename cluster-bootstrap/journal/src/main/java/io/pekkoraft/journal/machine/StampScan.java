@@ -60,8 +60,9 @@ final class StampScan {
           return page.atEnd;
         };
     if (reached < upTo && !scanTo(prefix, upTo, maxKeys, visitor)) {
-      // The scan hit the tombstone limit, but the store does not report where. Scan ranges of
-      // doubling width to find out. The first range has no limit, which guarantees progress.
+      // The scan hit the tombstone limit, but the store does not report at which key. To find out,
+      // scan a series of ranges that double in width. The first range has no tombstone limit, which
+      // guarantees progress.
       long start = reached;
       while (visited == 0 && page.atEnd && reached < upTo) {
         long width = Math.min(Math.max(maxKeys, reached - start), upTo - reached);

@@ -15,12 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable states, with indexes of their latest changes by entity type and by tag. They are
- * fenced by revision alone, because reading a state must not lock out its writer. A deleted state
- * leaves a tombstone, so that its revisions continue and queries see the deletion.
+ * The durable states, with indexes of their latest changes by entity type and by tag. Only the
+ * revision protects a state from conflicting writes. A process does not become a state's owner by
+ * reading it, because that would lock out the state's writer. A deleted state leaves a tombstone,
+ * so that its revision does not start again at 1 and queries see the deletion.
  */
 final class StateTable {
-  /** A stored value begins with the boot id and the count of the request that wrote it. */
+  /** A stored value begins with the boot id and the serial number of the request that wrote it. */
   record Stored(long bootId, long count, EntityState state) {
     static Stored decode(byte[] value) {
       FieldInput in = new FieldInput(value);
@@ -101,7 +102,8 @@ final class StateTable {
       return OperationResult.DONE;
     }
     if (put.revision() == 0) {
-      // The sender must retry with the revision, so that a duplicate cannot delete a newer state.
+      // Revision 0 asks to delete the state, whatever its revision. The sender must retry with an
+      // explicit revision, so that a delayed duplicate cannot delete a newer state.
       return stored.state.value() == null
           ? OperationResult.DONE
           : new OperationResult(OperationResult.Code.CONTINUE, revision + 1);

@@ -6,8 +6,8 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import java.nio.ByteBuffer;
 
 /**
- * The keys of the store. Each begins with a letter for its kind. Numbers in keys are not negative
- * and big-endian, so that they sort by value.
+ * The keys of the store. Each begins with a letter for its kind. Numbers in keys are big-endian and
+ * never negative, so that they sort by value.
  */
 final class StoreKeys {
   static final byte[] COUNTERS = {'c'};
@@ -30,7 +30,10 @@ final class StoreKeys {
     return named('h', id);
   }
 
-  /** Returns the key of a slot in the ring buffer that expires the heads of ids without events. */
+  /**
+   * Returns the key of a slot in the ring buffer of ids that were opened but have no events. An
+   * id's {@link EntityHead} expires when its slot is reused.
+   */
   static byte[] emptyHead(long place) {
     return numbered(new byte[] {'o'}, place);
   }
@@ -40,7 +43,10 @@ final class StoreKeys {
     return named('e', id);
   }
 
-  /** Returns the key prefix of an event index. A stamp completes the key. */
+  /**
+   * Returns the key prefix of an event index. The event's stamp, which is its position in the
+   * journal, completes the key.
+   */
   static byte[] eventIndex(boolean byTag, String name) {
     return named(byTag ? 't' : 'y', name);
   }

@@ -12,9 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The parts of snapshots, and the uploads that are not complete yet. The parts of one upload form a
- * blob with a new number, so a delayed duplicate of a part can never change a stored snapshot. An
- * upload that makes no progress for ten minutes of the journal's clock is removed.
+ * Stores the parts in which entity snapshots are uploaded, and tracks the uploads that are not
+ * complete yet. The parts of one upload form a blob with a new number, so a delayed duplicate of a
+ * part can never change a stored snapshot. An upload is removed if it makes no progress for ten
+ * minutes, as measured by the journal's clock.
  */
 final class UploadTable {
   static final long EXPIRY_MICROS = TimeUnit.MINUTES.toMicros(10);
@@ -50,7 +51,7 @@ final class UploadTable {
     this.counters = counters;
   }
 
-  /** Returns the upload with this key, which has no parts if it is unknown. */
+  /** Returns the upload with this key, or an upload without parts if the key is unknown. */
   Upload find(byte[] key) {
     byte[] value = store.get(key);
     return value == null ? new Upload(0, 0, 0, NO_ID) : Upload.decode(value);
@@ -82,7 +83,10 @@ final class UploadTable {
     }
   }
 
-  /** Removes the uploads that may belong to an id. A live sender restarts its upload. */
+  /**
+   * Removes the uploads that may belong to an id. A sender that is still running starts its upload
+   * again.
+   */
   void removeAllOf(String id) {
     matching(store, owner -> owner.equals(id) || owner.equals(NO_ID)).forEach(this::remove);
   }

@@ -77,8 +77,9 @@ final class VoterReports {
   }
 
   /**
-   * Like {@link #timeOf}, but uses the later time if only two voters have reported. An offset gap
-   * that ends too early would let readers skip new events, which is worse than a clock that is
+   * Like {@link #timeOf}, but if only two voters have reported, the cap is based on the later of
+   * their times. The result determines the end of the {@code OffsetGap} that a restore leaves. A
+   * gap that ends too early would let readers skip new events, which is worse than a clock that is
    * ahead.
    */
   long timeForGap(JournalBatch batch) {

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A write has to follow the highest sequence number, so a history never forks.
  *   <li>An {@code Open}, which an entity sends when it recovers, makes the sending process the
- *       owner. Only the owner's later writes are stored. So an earlier write is either replayed by
- *       the recovery or never stored.
+ *       owner of the persistence id. From then on, only writes that the owner sent after the {@code
+ *       Open} are stored. So an earlier write is either replayed by the recovery or never stored.
  *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state
  *       machine version 2 on, only the owner changes snapshots.
  *   <li>After a restore, a running entity may hold state that the journal has lost. It cannot
  *       delete events or change snapshots until its process has opened or written the id again.
- *   <li>A duplicate of the latest write succeeds without being stored again. The boot id and
- *       request count identify it, so there are no sessions that could expire.
+ *   <li>A duplicate of the latest write succeeds without being stored again. The sender's boot id
+ *       and the request's serial number identify the write, so there are no sessions that could
+ *       expire.
  * </ol>
  */
 final class WriteFences {

@@ -30,7 +30,10 @@ final class Comparison {
     }
   }
 
-  /** Returns some differences, or none if both are equal. The source is read last. */
+  /**
+   * Returns some of the differences, or none if the two sequences are equal. The source is read
+   * last.
+   */
   List<String> differences(Items source, Items target) {
     long[] sums = new long[BUCKETS];
     target.forEach(item -> sums[bucket(item)] += hash(item));

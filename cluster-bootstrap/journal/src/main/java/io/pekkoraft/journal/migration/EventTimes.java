@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the timestamps of imported events. The journals for R2DBC and Cassandra replay events
- * without them, but their queries have them.
+ * without timestamps, but their queries return the timestamps.
  */
 final class EventTimes {
   private final MigrationPlan plan;

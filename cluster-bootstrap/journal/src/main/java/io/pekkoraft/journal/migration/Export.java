@@ -32,7 +32,8 @@ final class Export {
     try (OtherStores stores = new OtherStores(plan, false, raft, run::note)) {
       List<Part> parts = run.parts(plan, stores, states(true));
       run.readLock(Mode.EXPORT, plan);
-      // If the lock names the target, an unfinished export has already checked that it was empty.
+      // If the lock names the target, an earlier, unfinished export has already checked that the
+      // target was empty.
       if (run.lock().other().isEmpty()) {
         lockForEmptyTarget(parts);
       }

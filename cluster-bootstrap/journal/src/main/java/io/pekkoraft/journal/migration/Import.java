@@ -52,7 +52,7 @@ final class Import {
     if (ids == null) {
       return;
     } else if (parts.stream().allMatch(part -> part.other() instanceof JdbcStore)) {
-      run.note("The list of ids was not used, because the tables of JDBC are copied whole.");
+      run.note("The list of ids was not used, because the JDBC tables are copied whole.");
       return;
     }
     plan.progress().accept("looking up the listed ids", 0L);

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 import slick.jdbc.hikaricp.HikariCPJdbcDataSource;
 
 /**
- * Runs SQL with the connections and the table and column names from the configuration of a
- * pekko-persistence-jdbc plug-in. In a statement, the placeholders {@code <table>} and {@code
- * <table.column>} are keys of that configuration, and {@code <.column>} refers to the plug-in's
- * main table.
+ * Runs SQL against the database of a pekko-persistence-jdbc plug-in. The connections, table names
+ * and column names come from the plug-in's configuration. In a statement, the placeholders {@code
+ * <table>} and {@code <table.column>} are keys of that configuration, and {@code <.column>} refers
+ * to the plug-in's main table.
  */
 final class JdbcTables implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("<(\\w*)(?:\\.(\\w+))?>");
@@ -81,7 +81,7 @@ final class JdbcTables implements AutoCloseable {
     }
   }
 
-  /** Reads through a cursor, which has {@code fetched} rows in the heap at a time. */
+  /** Reads through a cursor, which keeps only {@code fetched} rows in memory at a time. */
   void query(String select, int fetched, RowReader reader) {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {

@@ -22,16 +22,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The persistence ids that an operator has listed for an import.
  *
- * <p>Blanks or quotes around an id in a file usually come from a tool, but they can also be part of
- * the id, and a wrong guess would omit an entity. So the possible spellings of each line are looked
- * up in the source. The first one that exists and is not taken by another line is used.
+ * <p>Blanks or quotes around an id in a file were usually added by the tool that wrote the file,
+ * but they can also be part of the id, and a wrong guess would omit an entity. So the possible
+ * spellings of each line are looked up in the source. A line stands for its first spelling that
+ * exists there and that no other line has taken.
  */
 public final class ListedIds {
   private static final Pattern MARGINS = Pattern.compile("^[\\h\\uFEFF]+|\\h+$");
 
   private final Iterable<String> entries;
 
-  /** The ids that were found for the lines of a file, or null if the entries are ids. */
+  /**
+   * The ids that were found for the lines of a file. Null if {@link #entries} holds exact ids
+   * instead of lines.
+   */
   private final @Nullable Set<String> found;
 
   private ListedIds(Iterable<String> entries, @Nullable Set<String> found) {

@@ -68,8 +68,9 @@ public final class MigrationRun implements AutoCloseable {
   }
 
   /**
-   * Returns whether the journal is empty. A write of the earlier import may still be in flight, so
-   * this takes over the import lock, which blocks such writes, and checks a second time.
+   * Returns whether the journal is empty. A write of an earlier import may still be in flight. So
+   * this method takes over the import lock, which blocks such writes, and then checks a second
+   * time.
    */
   private boolean hasImportedNothing() {
     if (!raft.isEmpty()) {

@@ -9,7 +9,10 @@ interface OtherStore extends Items {
     return false;
   }
 
-  /** Returns the offset of a projection that has read everything, if the store can tell it. */
+  /**
+   * Returns the offset of a projection that has read everything, if the store can provide that
+   * offset.
+   */
   default OptionalLong lastOffset() {
     return OptionalLong.empty();
   }

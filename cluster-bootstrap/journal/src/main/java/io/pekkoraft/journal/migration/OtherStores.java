@@ -35,7 +35,10 @@ final class OtherStores implements AutoCloseable {
   private static final String JDBC = "org.apache.pekko.persistence.jdbc.";
   private static final String BINDINGS = "event-adapter-bindings";
 
-  /** Older versions are incompatible, because Slick 3.5 changed the database type. */
+  /**
+   * Older versions of the plug-in are incompatible, because Slick 3.5 changed the type of its
+   * database object.
+   */
   private static final Library JDBC_PLUGIN =
       new Library(
           "pekko-persistence-jdbc",

@@ -39,7 +39,7 @@ final class PartitionLocks {
     return locks.stream().filter(it -> it.mode() == Mode.IMPORT).findFirst().orElse(locks.get(0));
   }
 
-  /** Returns the new lock. */
+  /** Changes the locks of all partitions, and returns the first partition's new lock. */
   MigrationLock change(Mode mode, String other) {
     for (int i = 0; i < partitions.size(); i++) {
       if (!tryChange(i, mode, other)) {

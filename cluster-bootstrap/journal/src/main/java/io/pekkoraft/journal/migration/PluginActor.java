@@ -16,7 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /** Talks to a journal or a snapshot store with the messages that a persistent actor sends it. */
 record PluginActor(ExtendedActorSystem system, ActorRef plugin) {
   /**
-   * Sends a request, and collects the replies until {@code hasSuccessor} is false for one.
+   * Sends a request, and collects the replies up to and including the first one for which {@code
+   * hasSuccessor} is false.
    *
    * @param last the expected class of the final reply
    */

@@ -21,7 +21,10 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The events of any journal plug-in, which has to run without its event adapters. */
+/**
+ * Reads and writes the events of any journal plug-in. The plug-in has to run without its event
+ * adapters.
+ */
 final class PluginEvents implements OtherStore {
   private final PluginActor journal;
   private final Consumer<Consumer<String>> ids;

@@ -9,7 +9,8 @@ import org.apache.pekko.persistence.PersistentRepr;
 
 /**
  * Reads the events of one id from any journal plug-in. The plug-in deserializes them, which fails
- * for an old event whose class is gone. A range that fails is halved until that event is found.
+ * for an old event whose class is gone. If a range of events cannot be read, it is halved
+ * repeatedly until the unreadable event is found.
  */
 final class PluginReplay {
   static final int PAGE = 64;
@@ -60,7 +61,8 @@ final class PluginReplay {
    * Delivers all events. Each page covers a range of sequence numbers. Paging by event count could
    * end too early, because a plug-in may count deleted events and return an empty page.
    *
-   * @return the highest sequence number if no delivered event has it, or else 0
+   * @return the id's highest sequence number if the event with that number was not delivered, or
+   *     else 0
    */
   long run() {
     long covered = 0;

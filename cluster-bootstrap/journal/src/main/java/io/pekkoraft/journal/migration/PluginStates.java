@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 
-/** The durable states of any store. */
+/** Reads and writes the durable states of any durable state store. */
 record PluginStates(
     DurableStateUpdateStore<Object> store,
     Consumer<Consumer<String>> ids,

@@ -58,7 +58,7 @@ final class RaftReader {
     deletedHighest(receiver);
   }
 
-  /** Returns the events in the order of their stamps, unless there are too many entity types. */
+  /** Returns the events in offset order, or empty if there are too many entity types. */
   Optional<Items> eventsInOrder() {
     Set<String> types = new TreeSet<>();
     for (String id : eventIds()) {
@@ -151,7 +151,10 @@ final class RaftReader {
     return scan(Table.STATES, in -> EntityState.read(in).persistenceId(), id -> id, id -> 0L);
   }
 
-  /** An id with several snapshots may come several times in a row. */
+  /**
+   * Returns the ids that have snapshots. An id with several snapshots may appear several times in a
+   * row.
+   */
   Iterable<String> snapshotIds() {
     return scan(
         Table.SNAPSHOTS, in -> ScannedId.read(in).persistenceId(), id -> id, id -> Long.MAX_VALUE);

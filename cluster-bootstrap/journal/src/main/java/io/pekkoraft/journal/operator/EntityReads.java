@@ -21,11 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Answers one request for stored data, without fencing running entities. */
+/**
+ * Answers one operator request for the stored data of entities. Unlike a recovery, reading does not
+ * lock out a running entity.
+ */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;
 
-  /** A page ends with the item that reaches this size. */
+  /** A page is full once its items take at least this many bytes. */
   private static final int PAGE_BYTES = 512 << 10;
 
   private static final long LARGEST_SNAPSHOT = 8 << 20;

@@ -30,13 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases some ids. It keeps no state, so an erasure that has not finished is simply repeated.
+ * Erases the data of some persistence ids. No progress is stored, so an erasure that has not
+ * finished is simply repeated.
  *
  * <ol>
- *   <li>Each id is opened with a fresh boot id, which fences a running entity, and its data is
- *       deleted. The highest sequence number remains, so that a delayed write cannot restart the
- *       history.
- *   <li>Each Cluster node stops the entities. Stopped earlier, they could recover the old state.
+ *   <li>A client with a fresh boot id takes ownership of each id, which fences a running entity. It
+ *       then deletes the id's data. The highest sequence number remains, so that a delayed write
+ *       cannot restart the history.
+ *   <li>Each Cluster node stops the entities. If they were stopped before the deletion, they could
+ *       restart and recover the old state.
  *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
  *   <li>No member needs the older log entries now, so each node drops them and rewrites its log.
  *   <li>A final check verifies that no partition has moved and no id was written meanwhile.
@@ -201,7 +203,8 @@ final class EraseRun {
   }
 
   private CompletionStage<Void> stopEntities(NodeSurvey survey) {
-    // A node of 0.4.0 reports no Cluster, but the others list it.
+    // A node that runs release 0.4.0 does not report the Cluster's nodes, but it appears in the
+    // reports of newer nodes.
     Set<String> nodes = new TreeSet<>();
     survey.reports().forEach(report -> nodes.addAll(report.texts("cluster")));
     nodes.retainAll(survey.reports().stream().map(report -> report.text("address")).toList());
@@ -211,7 +214,7 @@ final class EraseRun {
         .thenAccept(
             missing ->
                 missing.stream()
-                    .filter(node -> !survey.allHolders().contains(node)) // The purge names those.
+                    .filter(node -> !survey.allHolders().contains(node)) // The purge reports these.
                     .forEach(
                         node ->
                             unfinished.add(
@@ -244,7 +247,7 @@ final class EraseRun {
     return askHolders(survey, OperatorJob.PURGE_LOG).thenAccept(cleaned::addAll);
   }
 
-  /** Returns the nodes that have done the job. */
+  /** Sends the job to all storage nodes, and returns those that have done it. */
   private CompletionStage<List<String>> askHolders(NodeSurvey survey, OperatorJob job) {
     return scope
         .each(survey.allHolders(), PARALLELISM, node -> ask(survey, node, job))

@@ -38,7 +38,10 @@ final class LocalReport {
   private final JournalGroup journal;
   private final ActorSystem<?> system;
 
-  /** Shared by all requests, so that a hanging network mount blocks only one thread. */
+  /**
+   * The search for the latest backup. All requests share it, so that a hanging network mount blocks
+   * only one thread.
+   */
   private CompletableFuture<Optional<Instant>> backupSearch = completedFuture(Optional.empty());
 
   LocalReport(JournalGroup journal) {

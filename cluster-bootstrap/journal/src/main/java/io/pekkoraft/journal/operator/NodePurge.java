@@ -61,8 +61,8 @@ final class NodePurge {
   }
 
   /**
-   * Reports copies that were set aside for the operator. They are not deleted, since they may hold
-   * the only copy of other data.
+   * Reports copies of the partition's files that were set aside for the operator. They are not
+   * deleted, since they may hold the only copy of other data.
    */
   private void noteCopies(JournalPartition partition) {
     DataDirectory data = Objects.requireNonNull(scope.journal().localGroups().data());
@@ -75,7 +75,8 @@ final class NodePurge {
         noteCopies(directory, "kept-");
         Path parent = directory.resolve("..").normalize();
         noteCopies(parent, directory.getFileName() + ".kept-");
-        // The manual has the operator give this name to the directories of the other members.
+        // For a restore or a recovery, the manual tells the operator to add this suffix to the old
+        // data directories.
         noteCopies(parent, directory.getFileName() + ".old");
       }
     } catch (IOException failed) {
@@ -118,8 +119,8 @@ final class NodePurge {
   }
 
   /**
-   * Returns the highest sequence number of each of the partition's logs, including any that a
-   * former member left.
+   * Returns the highest sequence number for each log that the write-ahead log holds for the
+   * partition. This includes logs that a former member left behind.
    */
   private static Map<String, Long> highestWritten(WalStore wal, JournalPartition partition) {
     Map<String, Long> marks = new TreeMap<>();
@@ -135,7 +136,7 @@ final class NodePurge {
 
   /**
    * Compacts the member's log repeatedly, until the write-ahead log has deleted all records up to
-   * the marks.
+   * the sequence numbers in {@code marks}.
    */
   private CompletionStage<Done> drop(
       WalStore wal, JournalPartition partition, Map<String, Long> marks) {

@@ -22,7 +22,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Collects a {@link LocalReport} from every reachable node. Reports list further nodes. */
+/**
+ * Collects a {@link LocalReport} from every reachable node. Each report lists further nodes, which
+ * are then asked too.
+ */
 final class NodeSurvey {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
@@ -33,7 +36,7 @@ final class NodeSurvey {
   /** The processes that have sent no report, although they may use the journal. */
   private final Set<String> missing = new ConcurrentSkipListSet<>();
 
-  /** The errors of the missing processes that have answered. */
+  /** The error of each process that has answered with an error instead of a report. */
   private final Map<String, String> errors = new ConcurrentSkipListMap<>();
 
   private NodeSurvey(RequestScope scope) {

@@ -46,8 +46,8 @@ public final class OperatorEndpoint implements Extension {
   private static final int MAX_UNANSWERED = 20;
 
   /**
-   * How long a result is kept to answer duplicates of its request. This is longer than a sender
-   * retries without a reply.
+   * How long a result is kept to answer duplicates of its request. This is longer than the time for
+   * which a sender keeps retrying when it gets no reply.
    */
   private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
 
@@ -135,7 +135,9 @@ public final class OperatorEndpoint implements Extension {
         : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
   }
 
-  /** Completes with true if a process confirms in time that it has no endpoint. */
+  /**
+   * Completes with true if the process confirms in time that it runs no {@code OperatorEndpoint}.
+   */
   CompletionStage<Boolean> isAbsentAt(String process, Duration timeout) {
     return Patterns.ask(
             system.classicSystem().actorSelection(process + "/system/" + NAME),
@@ -150,7 +152,7 @@ public final class OperatorEndpoint implements Extension {
   private CompletionStage<FieldTree> carryOut(FieldTree request, TimeLimit limit) {
     OperatorRequests present = requests;
     if (present == null && request.text("job").equals(OperatorJob.REPORT.name())) {
-      return completedFuture(FieldTree.EMPTY); // A survey also reaches tools, which is no failure.
+      return completedFuture(FieldTree.EMPTY); // not an error: surveys also reach tool processes
     }
     return present == null
         ? failedFuture(

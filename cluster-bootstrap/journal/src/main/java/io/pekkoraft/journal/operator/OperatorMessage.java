@@ -6,7 +6,7 @@ import io.pekkoraft.message.Carried;
  * A request to an {@link OperatorEndpoint}, or an answer.
  *
  * @param process the Artery address of the sender
- * @param number identifies the request among those of its process
+ * @param number identifies the request among all requests from the same process
  */
 record OperatorMessage(String process, long number, Kind kind, FieldTree content)
     implements Carried {

@@ -9,7 +9,9 @@ import io.pekkoraft.transport.Transport;
 
 /** Writes an {@link OperatorMessage} as a frame with the magic {@code 'j'}. */
 public final class OperatorMessageSerializer extends FrameSerializer {
-  /** Leaves room for the other fields. */
+  /**
+   * The maximum size of the content. It leaves room in the frame for the message's other fields.
+   */
   private static final int CONTENT_BYTES = Transport.MAX_BYTES - (64 << 10);
 
   private static final int KIND_BYTES = 32;

@@ -114,8 +114,8 @@ final class ProjectionChange {
   }
 
   /**
-   * Waits on all nodes, because a handler may still be running where the projection's actor has
-   * stopped.
+   * Waits until the projection's handler has stopped on every node. A handler may still be running
+   * on a node where the projection's actor has already stopped.
    */
   private CompletionStage<FieldTree> awaitHandlers(NodeSurvey survey, Set<String> hosts) {
     Set<String> nodes = new TreeSet<>(hosts);
@@ -254,8 +254,8 @@ final class ProjectionChange {
   }
 
   /**
-   * Returns the offset after the whole stored event. If an adapter splits an event, only the last
-   * part has that offset.
+   * Returns the offset after the whole stored event. If an event adapter splits a stored event into
+   * several envelopes, only the last envelope has that offset.
    */
   private static Object afterAllParts(Object offset, long stamp) {
     boolean isOfEvent =

@@ -17,9 +17,9 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.jackson.JacksonSerializer;
 
 /**
- * The bytes of one of Pekko's Jackson serializers as JSON. They do not pass through the
- * application's class, which would drop unknown fields and change numbers. Jackson is optional, so
- * only this class uses it.
+ * The JSON text of a value that one of Pekko's Jackson serializers has written. The bytes are
+ * converted directly, because deserializing them into the application's class would drop unknown
+ * fields and change numbers. Jackson is optional, so only this class uses it.
  *
  * @param isWhole false if the text is only the beginning of the value
  */
@@ -29,7 +29,7 @@ record StoredJson(String text, boolean isWhole) {
   /** Pekko writes this number and the expanded length before an LZ4 block. */
   private static final int LZ4_MAGIC = 0x87d96df6;
 
-  /** An LZ4 block can be expanded only as a whole. */
+  /** Larger LZ4 blocks are not shown, because a block can be expanded only as a whole. */
   private static final int LARGEST_LZ4_BLOCK = 8 << 20;
 
   private static final int MAX_BYTES_PER_CHAR = 4;

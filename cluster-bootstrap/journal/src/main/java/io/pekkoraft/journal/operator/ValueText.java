@@ -58,7 +58,10 @@ final class ValueText {
                 : "It is cut after %d characters.".formatted(text.length()));
   }
 
-  /** Deserializes even a value that has JSON, to show whether the application can read it. */
+  /**
+   * Deserializes the value even if its JSON text is available, to show whether the application can
+   * read it.
+   */
   private static CompletionStage<FieldTree> withWhole(
       FieldTree item, SerializedValue value, Optional<String> json, RequestScope scope) {
     return scope

@@ -10,7 +10,7 @@ import java.io.IOException;
  * <p>A node forms a partition only if it has the marker, is a founder of the placement group, and
  * finds the partition missing in the table. So losing a disk or the table cannot cause a partition
  * to be formed again without its data. A founder that loses its disk before the partitions are
- * formed gets a new marker, because the other founders cannot form them without it.
+ * formed gets a new marker, because forming them needs all founders.
  */
 public final class FounderMark {
   private final Storage directory;

@@ -16,10 +16,16 @@ public interface LocalReplica {
   /** Returns the member, even if it has stopped; null if this process has no replica. */
   @Nullable LocalMember hosted();
 
-  /** Starts a member that forms the partition with the other listed members. */
+  /**
+   * Starts a member that forms the partition's group together with the other nodes in {@code
+   * pekko-raft.node.members}.
+   */
   void form();
 
-  /** Starts a member that continues with its data, or else joins the partition as a learner. */
+  /**
+   * Starts a member. It continues from its stored data if it has any, and otherwise joins the
+   * partition as a learner.
+   */
   void join();
 
   /** Sets whether this process's requests go to its own member. */

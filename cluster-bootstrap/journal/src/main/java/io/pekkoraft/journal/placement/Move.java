@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change of a partition's replicas.
  *
- * @param partition the name of its group
+ * @param partition the name of the partition's group
  * @param from the node that loses its replica; null if a missing replica is added
  * @param to the node that gets a replica; null if a surplus one is dropped
  */

@@ -12,13 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The placement decisions of a partition's leader, as pure functions of its status and the table.
- * There is no other state, so a new leader can continue a move.
+ * The placement decisions of a partition's leader, as pure functions of the leader's status and the
+ * {@link PlacementTable}. A {@link Move} is one change of the partition's replicas. There is no
+ * other state, so a new leader can continue a move.
  */
 final class MoveRule {
   private MoveRule() {}
 
-  /** Returns the table with the partition's present replicas, and the progress of its move. */
+  /**
+   * Returns the table, updated with the partition's current replicas and with the progress of its
+   * move.
+   */
   static PlacementTable report(PlacementTable table, RaftStatus leader) {
     String partition = leader.group().group();
     if (leader.configuration().isJoint()) {
@@ -50,7 +54,8 @@ final class MoveRule {
   /**
    * Returns the configuration that the leader should change to, which may be the current one.
    *
-   * @param ready the result of a {@link ReplicaCheck}; it matters only while the partition moves
+   * @param ready the members that a {@link ReplicaCheck} has found ready; they matter only while
+   *     the partition moves
    */
   static Configuration next(PlacementTable table, RaftStatus leader, Set<NodeId> ready) {
     Configuration present = leader.configuration();
@@ -83,8 +88,8 @@ final class MoveRule {
   }
 
   /**
-   * Returns whether a replica can be dropped safely. The planner knows only which nodes are up, not
-   * which replicas work.
+   * Returns whether a replica can be dropped safely. This is checked here because the {@link
+   * Planner} knows only which nodes are up, not which replicas work.
    */
   private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
     Configuration members = leader.configuration();
@@ -93,7 +98,9 @@ final class MoveRule {
     return !votes || others >= wanted;
   }
 
-  /** Empty unless the member answers. */
+  /**
+   * Returns the member's replication progress, or empty if the member does not answer the leader.
+   */
   private static Optional<MemberProgress> progressOf(RaftStatus leader, NodeId id) {
     return leader.progress().stream()
         .filter(it -> it.member().equals(id) && it.answers())

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the placement on one node, in rounds that never overlap. A round reads the table, lets each
- * {@link ReplicaKeeper} act on it, and writes back this node's updates.
+ * Carries out this node's share of placing the journal's partitions, in rounds that never overlap.
+ * A round reads the {@link PlacementTable}, lets each {@link ReplicaKeeper} act on it, and writes
+ * back this node's updates.
  */
 public final class PlacementAgent {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementAgent.class);
@@ -109,7 +110,7 @@ public final class PlacementAgent {
             .thenAccept(pause -> scheduler.schedule(pause, this::round));
   }
 
-  /** Completes with the pause before the next round. */
+  /** Acts on the table, and completes with the length of the pause before the next round. */
   private CompletionStage<Duration> follow(PlacementTable table) {
     if (!partitions.containsAll(table.partitions().keySet())) {
       configurationError =
@@ -141,7 +142,9 @@ public final class PlacementAgent {
     return founder.isSet() && member.isFounder();
   }
 
-  /** Adds this node to the table, unless it is configured as a learner and has no replicas. */
+  /**
+   * Adds this node to the table, unless the node is configured as a learner and has no replicas.
+   */
   private PlacementTable registered(PlacementTable table) {
     return here.configuration().learner() && !table.holdsAny(self)
         ? table
@@ -206,8 +209,8 @@ public final class PlacementAgent {
   /**
    * Returns the worst health among the replicas that this node should have.
    *
-   * @param hasKeptDisk whether the data directory can be trusted to list those replicas if the
-   *     table is unavailable
+   * @param hasKeptDisk whether the data directory can be trusted to hold all those replicas, so
+   *     that it can stand in for the table while the table is unavailable
    */
   public CompletionStage<RaftHealth> health(boolean hasKeptDisk) {
     if (!configurationError.isEmpty()) {

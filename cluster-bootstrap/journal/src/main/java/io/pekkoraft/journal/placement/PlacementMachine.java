@@ -14,9 +14,10 @@ import java.util.Arrays;
  * the whole table. The placement rules run outside the state machine, so members of different
  * releases cannot diverge.
  *
- * <p>This class behaves the same in every state machine version. Its active version only limits the
- * version that the partitions may use. Every storage node is a member of this group, so a partition
- * can never move to a node that does not support its version.
+ * <p>This class behaves the same in every state machine version. The version that is active in this
+ * group serves only as an upper limit for the version that the partitions may use. Every storage
+ * node is a member of this group, and so supports that version. A partition can therefore never
+ * move to a node that does not support the partition's version.
  */
 public final class PlacementMachine implements SystemMachine {
   private final int allowedVersion;

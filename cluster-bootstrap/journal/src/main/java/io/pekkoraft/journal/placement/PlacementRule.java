@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next move, as a pure function of the table and of the nodes that are up.
+ * Chooses the next {@link Move} of a replica, as a pure function of the {@link PlacementTable} and
+ * of the nodes that are up.
  *
  * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most, so the
  * sequence of moves terminates. The cost does not depend on which nodes are up, so a node failure
@@ -66,7 +67,9 @@ public final class PlacementRule {
     }
   }
 
-  /** Whether all of these partitions are known, and none would move even if all nodes were up. */
+  /**
+   * Whether the table lists all of these partitions, and none would move even if all nodes were up.
+   */
   public static boolean isSettled(PlacementTable table, List<String> partitions) {
     PlacementRule rule = new PlacementRule(table, table.nodes().keySet());
     return table.move() == null
@@ -76,15 +79,16 @@ public final class PlacementRule {
         && rule.next(Set.of()).isEmpty();
   }
 
-  /** Returns the best move of any partition but the given ones. */
+  /** Returns the best move, leaving out the partitions in {@code skipped}. */
   Optional<Move> next(Set<String> skipped) {
     return next(move -> !skipped.contains(move.partition()), Set.of());
   }
 
   /**
-   * Returns the best of the allowed moves. Repairs go first.
+   * Returns the best of the allowed moves. {@linkplain #isRepair Repairs} take priority.
    *
-   * @param avoided these nodes are targets only if no other move of the same urgency is left
+   * @param avoided nodes that are chosen as a target only if there is no other move of the same
+   *     priority
    */
   Optional<Move> next(Predicate<Move> isAllowed, Set<NodeId> avoided) {
     return table.partitions().keySet().stream()

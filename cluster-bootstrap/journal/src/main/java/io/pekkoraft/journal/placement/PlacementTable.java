@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The storage nodes, the last reported location of each partition, and the current move. The table
  * is not authoritative: each partition's own log determines its members. Immutable.
  *
- * @param partitions by the name of the group; a partition is missing until its leader has reported
+ * @param partitions the replicas of each partition, by group name; a partition is missing until its
+ *     leader has reported them
  * @param progress null until the target of the move has joined the partition
  */
 public record PlacementTable(
@@ -24,7 +25,7 @@ public record PlacementTable(
   /**
    * The registration of a storage node.
    *
-   * @param replicas its value of {@code pekko-raft.journal.replicas}
+   * @param replicas the node's value of {@code pekko-raft.journal.replicas}
    */
   public record StorageNode(String zone, int replicas, boolean isRetired) {
     StorageNode retired(boolean retired) {
@@ -58,7 +59,10 @@ public record PlacementTable(
         .orElse(Integer.MAX_VALUE);
   }
 
-  /** Empty if the partition has not been reported. */
+  /**
+   * Returns the nodes that have a replica; empty if the partition's leader has not reported them
+   * yet.
+   */
   public List<NodeId> holders(String partition) {
     Replicas replicas = partitions.get(partition);
     return replicas == null ? List.of() : replicas.holders();

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, finishes and abandons moves during one term of the placement group's leader. Only one
- * move runs at a time. Therefore a stalled move is replaced by another, and a move that only
- * rebalances is replaced when a repair is needed.
+ * Starts, finishes and abandons the {@link Move}s of replicas during one term of the placement
+ * group's leader. Only one move runs at a time, so the current move must not hold up the others. A
+ * stalled move is therefore replaced by another, and a move that only rebalances is replaced when a
+ * {@linkplain PlacementRule#isRepair repair} is needed.
  */
 final class Planner {
   /**
@@ -37,12 +38,13 @@ final class Planner {
   /** Moves that stalled, identified by partition and target. Other moves are tried first. */
   private final Set<Move> stuck = new HashSet<>();
 
-  /** The targets of abandoned moves. A node is removed when a move to it succeeds. */
+  /** The targets of abandoned moves. A node leaves this set when a move to it succeeds. */
   private final Set<NodeId> avoided = new HashSet<>();
 
   /**
    * How long a started move may make no progress. The limit doubles after each abandoned move,
-   * because a source shows no progress while it prepares a large snapshot.
+   * because a healthy move also shows no progress while a large snapshot is being prepared for its
+   * target.
    */
   private long stallNanos = 2 * TARGET_TIMEOUT_NANOS;
 
@@ -111,8 +113,8 @@ final class Planner {
   }
 
   /**
-   * Replaces the move if there is an alternative. Otherwise it continues, so that the target keeps
-   * the data already fetched.
+   * Replaces the move if there is an alternative. Otherwise the move continues, so that its target
+   * keeps the data that it has already fetched.
    */
   private PlacementTable replaced(
       PlacementTable table, Move move, boolean isStuck, PlacementRule rule) {
@@ -161,8 +163,8 @@ final class Planner {
   }
 
   /**
-   * Tracks the move's progress. Only a new minimum of the lag counts, because even a stuck target's
-   * lag fluctuates.
+   * Tracks the move's progress. The move counts as advancing only when the target's lag reaches a
+   * new minimum, because even a stuck target's lag fluctuates.
    */
   private void watch(PlacementTable table, long nowNanos) {
     Progress now = table.progress();

@@ -46,8 +46,8 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
 
   /**
    * Returns whether the leader's status shows that this node was removed. A leader of another epoch
-   * is not trusted, because it may lack this node's data. Neither is a leader of an earlier term,
-   * which may not know that this node was added.
+   * is not trusted, because it may lack this node's data. A leader of an earlier term is not
+   * trusted either, because it may not know that this node was added.
    */
   static boolean excludes(RaftStatus leader, RaftStatus own, boolean hasLog) {
     boolean isSameEpoch = leader.group().equals(own.group());

@@ -30,8 +30,8 @@ final class ReplicaKeeper {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * After this many rounds without being ready, a member checks whether it was removed from its
-   * group.
+   * If the member has not been ready for this many rounds of the {@link PlacementAgent}, the keeper
+   * checks whether the member was removed from its group.
    */
   private static final int ROUNDS_UNTIL_CHECK = 20;
 
@@ -83,9 +83,10 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Begins the next step, unless one is under way. Called by one thread at a time, which may block.
+   * Begins the next step towards the placement that the table describes, unless a step is under
+   * way. Only one thread at a time calls this method, and that thread may block.
    *
-   * @param isFounding see {@link FounderMark}
+   * @param isFounding whether this node may form the partition; see {@link FounderMark}
    */
   void follow(PlacementTable table, boolean isFounding) {
     Replicas reported = table.partitions().get(name());
@@ -140,7 +141,7 @@ final class ReplicaKeeper {
       return done();
     }
     if (member.isStopped()) {
-      replica.join(); // its deletion has failed, and the partition may need it after all
+      replica.join(); // deleting the replica has failed, and the partition may need it after all
       return done();
     }
     if (isForeign(table, own.group())) {
@@ -197,8 +198,8 @@ final class ReplicaKeeper {
 
   /**
    * Returns the partition's epoch according to the table. After a restore under another cluster
-   * name, the table still has the original cluster's epoch until the leader reports, so that epoch
-   * is translated.
+   * name, the table keeps the original cluster's epoch until the partition's leader reports. This
+   * method then translates that epoch into the epoch of the restored copy.
    */
   private static long epochOf(Replicas known, String cluster, long own) {
     long ofCopy = GroupIdentity.copiedTo(cluster, known.epoch());

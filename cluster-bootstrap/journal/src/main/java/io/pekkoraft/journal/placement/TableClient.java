@@ -34,7 +34,10 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
                     : Optional.empty());
   }
 
-  /** Makes one attempt, and completes with true if that has certainly succeeded. */
+  /**
+   * Makes one attempt to replace the table, and completes with true only if the attempt is known to
+   * have succeeded.
+   */
   CompletionStage<Boolean> replace(PlacementTable expected, PlacementTable next, Duration timeout) {
     if (next.equals(expected)) {
       return CompletableFuture.completedFuture(true);

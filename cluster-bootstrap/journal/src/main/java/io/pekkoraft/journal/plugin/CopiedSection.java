@@ -34,8 +34,8 @@ public final class CopiedSection {
   }
 
   /**
-   * Logs a warning if the copy overrides journal settings, which has no effect. Returns an
-   * exception if the copy names a different group.
+   * Returns an exception if the copied section names a different group. Logs a warning if it
+   * overrides other journal settings, because such overrides have no effect.
    *
    * @param path the id of the plug-in
    */
@@ -55,9 +55,9 @@ public final class CopiedSection {
     if (changed.containsKey(GROUP)) {
       return Optional.of(
           OperatorException.configuration(
-              ("the plugin '%s' cannot be used, because %s names another group than %s.group. An"
-                      + " actor system has one replicated journal. Remove that setting, and keep"
-                      + " the data apart by its persistence ids and tags.")
+              ("the plugin '%s' cannot be used, because %s names a different group than %s.group."
+                   + " An actor system has one replicated journal. Remove that setting, and keep"
+                   + " the data apart by its persistence ids and tags.")
                   .formatted(path, changed.get(GROUP), JOURNAL)));
     }
     if (!all.hasPath(path)) {

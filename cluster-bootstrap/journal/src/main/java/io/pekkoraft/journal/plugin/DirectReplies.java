@@ -20,19 +20,22 @@ import org.apache.pekko.dispatch.UnboundedMailbox;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 
 /**
- * Replies to an entity's write on the thread that learns the result, which is usually a member's.
- * Pekko's journal actor would wake the plug-in's thread for that.
+ * Replies to an entity's write on the thread that learns the result, which is usually a member's
+ * thread. Replying through Pekko's journal actor would also have to wake the plug-in's thread.
  *
- * <p>A reply runs code of the entity's mailbox and dispatcher. If that code could block or be the
- * application's, Pekko has to reply instead. The same holds if the application has turned on the
- * circuit breaker or the global order of replies.
+ * <p>Sending a reply runs code of the entity's mailbox and dispatcher. If that code could block, or
+ * could come from the application, Pekko's journal actor has to reply instead. The same holds if
+ * the application has turned on the circuit breaker or the global order of replies.
  *
  * <p>A classic entity matches replies by their order, and sends its next request as soon as the
  * first reply arrives. All replies to a request are therefore sent under one lock, so that the
  * replies to the next request cannot overtake them.
  */
 final class DirectReplies {
-  /** The default of {@code circuit-breaker.max-failures}, with which the breaker never opens. */
+  /**
+   * The default of {@code circuit-breaker.max-failures}. It is so high that the breaker never
+   * opens.
+   */
   private static final int UNLIMITED_FAILURES = 1_000_000_000;
 
   private static final Set<Class<?>> PLAIN_QUEUES =

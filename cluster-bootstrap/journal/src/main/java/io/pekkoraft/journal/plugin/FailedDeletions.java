@@ -7,12 +7,12 @@ import java.util.Set;
  * The deletions of durable states that have failed on this node. Thread-safe.
  *
  * <p>A {@code DurableStateBehavior} assumes that its deletion at revision n has succeeded, and
- * writes revision n + 1 next. If another instance has stored revision n instead, that write would
- * overwrite its state. Pekko does not say which instance is writing, so this node refuses revision
- * n + 1 for all instances.
+ * writes revision n + 1 next. If another instance of the entity has stored revision n instead, the
+ * write of n + 1 would overwrite that instance's state. Pekko does not say which instance is
+ * writing, so this node refuses revision n + 1 for all instances.
  */
 final class FailedDeletions {
-  /** The oldest deletions beyond this number are forgotten. */
+  /** The maximum number of remembered deletions. The oldest are forgotten first. */
   private static final int MAX_DELETIONS = 10_000;
 
   private record Deletion(String id, long revision) {}

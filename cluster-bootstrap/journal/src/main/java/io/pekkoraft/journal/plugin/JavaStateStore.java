@@ -26,7 +26,7 @@ public class JavaStateStore<A> implements DurableStateUpdateStore<A> {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // the interface still has it
+  @SuppressWarnings("deprecation") // the interface still has this deprecated method
   public CompletionStage<Done> deleteObject(String persistenceId) {
     return requests.deleteAnyRevision(persistenceId);
   }

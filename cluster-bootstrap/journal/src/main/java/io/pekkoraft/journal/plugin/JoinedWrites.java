@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The atomic writes of one request, joined into as few writes to the journal as their size allows.
- * An actor that uses {@code persistAsync} sends many, and each would cost a round trip.
+ * Joins the atomic writes of one request into as few journal writes as the size limit allows. An
+ * actor that uses {@code persistAsync} sends many atomic writes, and each would otherwise cost a
+ * round trip.
  */
 final class JoinedWrites {
   private record Write(String id, long follows, List<EntityEvent> events) {}
@@ -51,7 +52,10 @@ final class JoinedWrites {
     }
   }
 
-  /** Counts the bytes exactly, which is needed only if their upper bound exceeds the limit. */
+  /**
+   * Throws if the events are too large. It computes their exact size, which is needed only if the
+   * cheap estimate exceeds the limit.
+   */
   private static void requireFits(JournalClient client, String id, List<EntityEvent> events) {
     long payloads = events.stream().mapToLong(event -> event.payload().bytes().length).sum();
     requireAtMost(client.maxWriteBytes(), payloads, id, "");

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadedSnapshots implements Extension {
   /**
-   * The maximum number of remembered loads. A limit is needed because no replay removes the entry
-   * if the entity stops or uses another journal.
+   * The maximum number of remembered loads. A replay normally removes its entry. A limit is needed
+   * because no replay follows if the entity stops or uses another journal.
    */
   private static final int MAX_LOADS = 10_000;
 
@@ -30,7 +30,10 @@ final class LoadedSnapshots implements Extension {
 
   private record Load(String id, long sequenceNr) {}
 
-  /** Loads are counted, because two instances of an entity can recover at the same time. */
+  /**
+   * The recoveries that have loaded the same snapshot. They are counted, because two instances of
+   * an entity can recover at the same time.
+   */
   private record Recoveries(SnapshotCriteria criteria, long epoch, long count) {}
 
   private final Map<Load, Recoveries> loads = new LinkedHashMap<>();
@@ -43,7 +46,7 @@ final class LoadedSnapshots implements Extension {
 
   /**
    * @param sequenceNr the sequence number of the loaded snapshot, or 0 if there was none
-   * @param epoch the epoch in which it was found, or 0 if there was none
+   * @param epoch the epoch in which the snapshot was found, or 0 if there was no snapshot
    */
   synchronized void add(String id, long sequenceNr, SnapshotCriteria criteria, long epoch) {
     Load load = new Load(id, sequenceNr);
