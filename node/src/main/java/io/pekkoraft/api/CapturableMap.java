@@ -56,13 +56,13 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     this((key, value) -> 0);
   }
 
-  /** A map that adds up the weights of its entries. */
+  /** Creates a map that tracks the total weight of its entries, as computed by {@code weigher}. */
   @InternalApi
   public CapturableMap(ToLongBiFunction<K, V> weigher) {
     this.weigher = weigher;
   }
 
-  @SuppressWarnings({"unchecked", "rawtypes"}) // an empty array holds nothing of another type
+  @SuppressWarnings({"unchecked", "rawtypes"}) // safe, because the array is empty
   private static <K extends Comparable<K>, V> View<K, V>[] none() {
     return new View[0];
   }
@@ -172,7 +172,10 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     private final int size;
     private final AtomicLong keptWeight = new AtomicLong();
 
-    /** The captured value of each key that has changed since, or empty if the key was absent. */
+    /**
+     * The captured value of each key that has changed since the capture, or empty if the key was
+     * absent.
+     */
     private final ConcurrentNavigableMap<K, Optional<V>> before = new ConcurrentSkipListMap<>();
 
     private View(CapturableMap<K, V> map) {

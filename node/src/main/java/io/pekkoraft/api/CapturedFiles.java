@@ -13,8 +13,8 @@ import java.util.List;
 public interface CapturedFiles extends AutoCloseable {
 
   /**
-   * Returns the files, which must exist until {@link #close}. List first the files that the store
-   * is likely to keep longest.
+   * Returns the files, which must exist until {@link #close}. Put the files that the store is
+   * likely to keep longest at the start of the list.
    */
   List<StateFile> files() throws IOException;
 

@@ -45,7 +45,8 @@ public interface Codec<T> {
    * @param system the actor system of this process. All processes that use the codec need the same
    *     serializers
    * @param type the type of the values, usually an interface. Use {@code Object} for any value and
-   *     {@code Void} for none. A concrete class that is not bound to a serializer causes a warning
+   *     {@code Void} for none. A warning is logged if the type is a concrete class that is not
+   *     bound to a serializer
    */
   static <T> Codec<T> serialization(ActorSystem<?> system, Class<T> type) {
     return new SerializationCodec<>(system, type);

@@ -29,8 +29,8 @@ public interface DurableState {
    * grown enough, and also after {@link StateMachine#restore}. It discards log entries only up to
    * the last commit.
    *
-   * @param place opaque bytes that record how far the log is applied, and the data that the group
-   *     keeps beside the state
+   * @param place opaque bytes that record how far the log is applied. They also contain the data
+   *     that the group keeps in addition to the state
    * @throws IOException if nothing was made durable; the member tries again later
    */
   void commit(byte[] place) throws IOException;
@@ -44,7 +44,7 @@ public interface DurableState {
    * restore. A member that stops may never make that call, so {@link #rollback} and closing the
    * store must release the resources of a prepared commit.
    *
-   * @return the rest of the work, or null if the commit is durable already
+   * @return the rest of the work, or null if the commit is already durable
    */
   default @Nullable PreparedCommit prepareCommit(byte[] place) throws IOException {
     commit(place);
@@ -62,12 +62,12 @@ public interface DurableState {
   byte @Nullable [] rollback() throws IOException;
 
   /**
-   * Returns a quick estimate of the store's size in bytes. The member asks before each commit and
-   * after each rollback.
+   * Returns a quick estimate of the store's size in bytes. The member calls this method before each
+   * commit and after each rollback.
    *
-   * <p>If the size exceeds 32 MiB, the members retain log entries for an absent member, which then
-   * need not fetch the whole state. They also stagger their commits. With the default of 0 they do
-   * neither.
+   * <p>If the size exceeds 32 MiB, the members retain log entries for an absent member, so that it
+   * need not fetch the whole state when it returns. The members also commit at different times.
+   * With the default of 0 they do neither.
    */
   default long sizeBytes() {
     return 0;

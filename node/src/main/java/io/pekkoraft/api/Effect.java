@@ -8,14 +8,14 @@ import io.pekkoraft.annotation.StableApi;
  * out.
  *
  * @param index the log index of the command that requested the effect
- * @param number the position among the effects of that index, starting at 0
+ * @param number the effect's position among those requested at that log index, starting at 0
  * @param content the bytes given to {@link CommandContext#effect}. The array is shared, so do not
  *     modify it
  * @param origin a hash of the {@linkplain RaftClient#epoch epoch} and the term in which the effect
- *     was requested, or 0 if not all members were known to support epochs at that time
+ *     was requested, or 0 if at that time some member was not yet known to support epochs
  */
 @StableApi
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Effect(long index, int number, byte[] content, long origin) {
 
   /** Creates an effect whose origin is 0. */

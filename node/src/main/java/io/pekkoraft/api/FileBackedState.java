@@ -32,19 +32,20 @@ public interface FileBackedState extends DurableState {
   @Nullable CapturedFiles captureFiles() throws IOException;
 
   /**
-   * Replaces the whole state with files that were captured, possibly on another member. They have
-   * been verified, and have their original names and order. Take each with {@link StateFile#linkTo}
-   * or {@link StateFile#copyTo} before this method returns.
+   * Replaces the whole state with files that were captured, possibly on another member. The files
+   * have been verified, and have their original names and order. Add each file to the store with
+   * {@link StateFile#linkTo} or {@link StateFile#copyTo} before this method returns.
    *
-   * <p>The member calls {@link #commit} next. After a crash before that, {@link #rollback} must
-   * find either the previous commit or an empty store.
+   * <p>The member calls {@link #commit} next. If the process crashes before that commit, {@link
+   * #rollback} must find either the previous commit or an empty store.
    */
   void restoreFiles(List<StateFile> files) throws IOException;
 
   /**
-   * Returns the immutable files of the present store. When the member receives a snapshot, it
-   * reuses those with matching content instead of fetching them, and ignores files that no longer
-   * exist. <b>Another thread calls this method</b>, possibly during any other call.
+   * Returns the immutable files of the present store. When the member receives a snapshot, it does
+   * not fetch a file whose content matches one of these, but reuses the local file. It ignores
+   * listed files that no longer exist. <b>Another thread calls this method</b>, possibly during any
+   * other call.
    */
   default List<Path> reusableFiles() throws IOException {
     return List.of();

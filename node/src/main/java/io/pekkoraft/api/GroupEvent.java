@@ -29,7 +29,7 @@ public interface GroupEvent {
   record LeadershipRevoked(long term) implements GroupEvent {}
 
   /**
-   * This member has learned of another leader, or of the same leader in another term.
+   * The leader that this member knows of has changed, or the same leader now leads in another term.
    *
    * @param leader the leader, or null while none is known
    * @param term the member's current term
@@ -40,8 +40,8 @@ public interface GroupEvent {
   record MembersChanged(Configuration members) implements GroupEvent {}
 
   /**
-   * This member no longer takes part in the group. If it rejoins as a new member, the listener is
-   * told of a leader again.
+   * This member no longer takes part in the group. If it rejoins as a new member, the listener
+   * receives {@link LeaderChanged} again.
    */
   record MemberFailed(String reason) implements GroupEvent {}
 }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance ends permanently when a leadership transfer begins. If the transfer is aborted, a
  * new instance begins in the same term, and its lease does not count messages that were sent
- * earlier. An instance also ends while the state is rebuilt without a {@linkplain RaftGroup#skip
- * skipped} command; a new one begins when the state has caught up.
+ * earlier. An instance also ends when the member has to rebuild its state because a command was
+ * {@linkplain RaftGroup#skip skipped}. A new instance begins when the state has caught up.
  *
  * <p>In a process with more than 32 groups, idle groups sleep by default: they suspend their
  * heartbeats, so the lease expires. The first call of {@link #holds} or {@link #quorumSentNanos} on
- * a member then wakes the group, and blocks for one round trip, or at most for {@link #leaseNanos}.
- * From then on the group stays awake whenever that member leads. In a simulation or on the thread
- * that runs the members, that call cannot block, so it may report an expired lease.
+ * a member then wakes the group, and blocks for one round trip, but no longer than {@link
+ * #leaseNanos}. From then on the group stays awake whenever that member leads. In a simulation or
+ * on the thread that runs the members, that call cannot block, so it may report an expired lease.
  *
  * <p>All times are readings of this process's monotonic clock, which is {@link System#nanoTime} in
  * production.
@@ -41,14 +41,17 @@ public final class Leadership {
   private volatile long quorumSentNanos;
   private volatile boolean over;
 
-  /** The member's instance if this one is a read-only view of it, and otherwise null. */
+  /**
+   * If this object is a read-only view, the underlying instance that the member updates. Otherwise
+   * null.
+   */
   private final @Nullable Leadership own;
 
   private final LongSupplier beforeLeaseCheck;
 
   /**
-   * Creates a leadership whose {@code earlierLeasesNanos} is 0, which means that the leases granted
-   * under the previous leader last no longer than this leader's.
+   * Creates a leadership whose {@code earlierLeasesNanos} is 0, which means that leases granted
+   * under the previous leader last no longer than those granted under this leader.
    */
   public Leadership(
       long term, long electedNanos, boolean byTransfer, long leaseNanos, long quorumSentNanos) {
@@ -63,8 +66,8 @@ public final class Leadership {
    *     until the leases granted under the previous leader have expired
    * @param earlierLeasesNanos how long leases that depend on earlier leaders may last after a
    *     transfer
-   * @param leaseNanos how long a majority's acknowledgement proves the leadership, counted from the
-   *     send time of the acknowledged message
+   * @param leaseNanos how long a majority's acknowledgement proves that this member is the leader,
+   *     counted from the send time of the acknowledged message
    * @param quorumSentNanos the send time of the latest message that a majority acknowledged
    */
   public Leadership(
@@ -127,8 +130,8 @@ public final class Leadership {
   }
 
   /**
-   * Returns how long after this member's election the leases that depend on earlier leaders may
-   * last. Those leaders may have had a longer election timeout than this member. The value is 0
+   * Returns how long leases that depend on earlier leaders may remain valid after this member's
+   * election. Those leaders may have had a longer election timeout than this member. The value is 0
    * unless {@link #byTransfer} is true.
    */
   public long earlierLeasesNanos() {
@@ -155,7 +158,7 @@ public final class Leadership {
   }
 
   /**
-   * Returns true if no other member can be the leader of a later term yet.
+   * Returns true if it is certain that no other member has become the leader of a later term.
    *
    * @param nowNanos a reading of the clock, taken after the start of the operation that this check
    *     protects

@@ -57,7 +57,10 @@ public interface MembershipOutcome {
     OTHER_MEMBERS,
     /** Another change has not finished yet. */
     CHANGE_UNDER_WAY,
-    /** Among the old voters or among the new ones, no majority answers and stores the log. */
+    /**
+     * Too few voters are answering and storing log entries to form a majority, in either the old or
+     * the new configuration.
+     */
     NO_LIVE_MAJORITY,
     /** The new members did not catch up with the log in time. */
     NOT_CAUGHT_UP,
@@ -65,7 +68,7 @@ public interface MembershipOutcome {
     NEW_LEADER,
     /** A new member has the name of a member that is still running. */
     STILL_RUNS,
-    /** No group can have these members. */
+    /** The requested change is invalid, for example because it would leave too many witnesses. */
     IMPOSSIBLE,
     /** There was no leader to make the change, or the leader was too busy. */
     NOT_ASKED

@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** A view of a client, bound to an epoch that the client is not in. It rejects every request. */
+/**
+ * A view of a client that is bound to an epoch other than the client's current one. The view
+ * rejects every request.
+ */
 record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
 
   @Override
@@ -46,7 +49,7 @@ record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
 
       @Override
       public void close() {
-        // It was never opened.
+        // The session was never opened, so there is nothing to close.
       }
     };
   }

@@ -40,7 +40,7 @@ public sealed interface Outcome {
 
   /**
    * Decodes the result of a committed command. Any other outcome becomes the reason of a {@link
-   * TypedOutcome.Unanswered}. An exception of {@code decode} is passed on to the caller.
+   * TypedOutcome.Unanswered}. An exception thrown by {@code decode} is passed on to the caller.
    */
   default <A> TypedOutcome<A> map(Function<? super byte[], ? extends A> decode) {
     return this instanceof Committed committed
@@ -54,7 +54,7 @@ public sealed interface Outcome {
    * @param index the position of the command in the log
    * @param result what the state machine answered. The array is not copied, so do not change it
    */
-  @SuppressWarnings("ArrayRecordComponent") // a result is handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Committed(long index, byte[] result) implements Outcome {
     @Override
     public String toString() {
@@ -85,7 +85,7 @@ public sealed interface Outcome {
 
   /**
    * The command may have taken effect, may do so later, or may never do so. Typically the timeout
-   * ended, or the leader lost its leadership, after the command had been sent.
+   * expired, or the leader lost its leadership, after the command had been sent.
    */
   record Indeterminate(String reason) implements Outcome {}
 
@@ -102,11 +102,14 @@ public sealed interface Outcome {
    * The command did not take effect, because the member cannot work. Either its storage has failed,
    * or it is the leader and its state machine threw an exception at an earlier command. In the
    * second case it applies nothing until the code is fixed or that command is skipped. A leader
-   * also returns this outcome when failing snapshots have let its log fill up; it then accepts only
-   * a few commands a second.
+   * also returns this outcome when its log has filled up because snapshots keep failing; it then
+   * accepts only a few commands a second.
    */
   record MemberFailed(String reason) implements Outcome {}
 
-  /** The command did not take effect, because the timeout ended before it reached the log. */
+  /**
+   * The command did not take effect, because the timeout expired before the command reached the
+   * log.
+   */
   record TimedOut(Duration after) implements Outcome {}
 }

@@ -74,7 +74,7 @@ public interface RaftClient {
    *
    * @param timeToLive how long the group keeps the session after it last heard from this client.
    *     Choose more than the longest network outage that you expect, for example one minute. The
-   *     time is measured by the leader and stands still while there is none
+   *     leader measures this time, and periods without a leader do not count
    * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
   default RaftSession session(Duration timeToLive) {
@@ -117,8 +117,8 @@ public interface RaftClient {
    * Every answer therefore belongs to the view's {@link #epoch}. A view does not need to be closed.
    *
    * <p>Once the group is in another epoch, a request is {@code Rejected}, or {@code Indeterminate}
-   * if an earlier attempt may have taken effect. By then this client's {@link #epoch} differs from
-   * the view's.
+   * if an earlier attempt may have taken effect. When such an outcome arrives, this client's {@link
+   * #epoch} already differs from the view's.
    *
    * @param epoch the epoch to bind to, or 0 for the epoch that serves the view's first request
    */
@@ -135,8 +135,8 @@ public interface RaftClient {
    *
    * <p>This method sets no time limit, because the first start of a group waits for all members.
    *
-   * @return fails with an {@link IllegalStateException} if the member fails or is stopped, the
-   *     client is closed, or the actor system ends
+   * @return a stage that fails with an {@link IllegalStateException} if the member fails or is
+   *     stopped, the client is closed, or the actor system ends
    */
   default CompletionStage<Done> whenReady() {
     return whenReady(ChronoUnit.FOREVER.getDuration());
@@ -145,8 +145,8 @@ public interface RaftClient {
   /**
    * Like {@link #whenReady()}, with a time limit.
    *
-   * @return fails with a {@link java.util.concurrent.TimeoutException} when the timeout has passed.
-   *     Its message says what the group is waiting for
+   * @return a stage that fails with a {@link java.util.concurrent.TimeoutException} when the
+   *     timeout has passed. The exception's message says what the group is waiting for
    */
   default CompletionStage<Done> whenReady(Duration timeout) {
     return CompletableFuture.failedFuture(

@@ -48,8 +48,9 @@ public interface RaftGroup extends RaftClient {
 
   /**
    * Returns this member's current leadership, or null if it has none. A leadership begins when the
-   * leader has applied an entry of its own term. The result is also null while the state is rebuilt
-   * without a skipped command. The call costs only a volatile read.
+   * leader has applied an entry of its own term. The result is also null while the member rebuilds
+   * its state because a command was {@linkplain #skip skipped}. The call costs only a volatile
+   * read.
    */
   @Nullable Leadership leadership();
 
@@ -104,8 +105,8 @@ public interface RaftGroup extends RaftClient {
    *
    * @param index the log index of the command. {@link RaftStatus#stopped} of a member that cannot
    *     apply the command gives both the index and the chain hash
-   * @param chainHash the chain hash of the command's entry, which prevents skipping another command
-   *     by mistake
+   * @param chainHash the hash of the log up to the command's entry. It prevents skipping another
+   *     command by mistake
    * @return the same as {@link #propose}. The outcome is {@code Committed} once this member or the
    *     leader has skipped the command, or {@code Rejected} with a reason if it cannot be skipped
    */
@@ -116,12 +117,12 @@ public interface RaftGroup extends RaftClient {
 
   /**
    * Makes this member write a snapshot of its state and discard the log entries that the snapshot
-   * covers, which shortens the next start. The group keeps serving requests. While there are
-   * requests, the writing of a {@linkplain StateMachine#capture captured} state is throttled for
-   * the first quarter of {@code timeout}.
+   * covers, which shortens the next start. The group keeps serving requests. If the member is busy
+   * with requests, it writes a {@linkplain StateMachine#capture captured} state at a limited rate
+   * during the first quarter of {@code timeout}.
    *
-   * <p>The log on disk is cut shortly after the stage completes. If the process crashes in between,
-   * the next start uses the previous snapshot and the log, so no command is lost.
+   * <p>The log on disk is shortened soon after the stage completes. If the process crashes in
+   * between, the next start uses the previous snapshot and the log, so no command is lost.
    *
    * @return a stage with the index of the last entry in the snapshot, which includes everything
    *     that this member had applied at the time of the call. If no snapshot is written, the stage
@@ -143,8 +144,8 @@ public interface RaftGroup extends RaftClient {
    * @param timeout how long to wait for the state, as for {@link #snapshot}. It does not limit the
    *     time for writing the backup
    * @return a stage with the backup, in the format that {@code docs/format.md} describes. Reading
-   *     the stream blocks, and the caller must close it. The stage fails in the same way as that of
-   *     {@link #snapshot}
+   *     the stream blocks, and the caller must close it. The stage fails in the same way as the one
+   *     returned by {@link #snapshot}
    */
   default CompletionStage<InputStream> backup(Duration timeout) {
     return CompletableFuture.failedFuture(
@@ -166,9 +167,9 @@ public interface RaftGroup extends RaftClient {
   /**
    * Takes a backup like {@link #backup(Path, Duration)}, but stores the files of a {@link
    * FileBackedState} in a directory whose name is that of {@code file} followed by {@code .files}.
-   * Files that another backup in the same place already has become hard links. Copy, move and
-   * delete the file and its directory together. For other state machines, the two methods do the
-   * same.
+   * If another backup in the same place already contains a file, this backup uses a hard link to
+   * it. Always copy, move or delete {@code file} and its {@code .files} directory together. For
+   * other state machines, this method is the same as {@code backup}.
    */
   default CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
     return backup(file, timeout);
@@ -194,13 +195,13 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * Registers a listener for events about this member and its group. The listener first gets the
-   * present situation, as far as it is known, and then every change in order. It is called by one
-   * thread at a time, and never by a thread that the member needs. A slow listener therefore does
-   * not delay the member, and it misses no event.
+   * Registers a listener for events about this member and its group. The listener first gets events
+   * that describe the current state, as far as it is known, and then every change in order. It is
+   * called by one thread at a time, and never by a thread that the member needs. A slow listener
+   * therefore does not delay the member, and it misses no event.
    *
-   * @return an action that cancels the subscription. After it has run, at most the event that is
-   *     being delivered at that moment still arrives
+   * @return an action that cancels the subscription. After the action has run, the listener
+   *     receives no more events, except one whose delivery has already begun
    */
   default Runnable subscribe(Consumer<? super GroupEvent> listener) {
     throw new UnsupportedOperationException(getClass().getName() + " has no events");
@@ -209,8 +210,8 @@ public interface RaftGroup extends RaftClient {
   /**
    * Stops this member gracefully. The member transfers its leadership if it has it, refuses new
    * requests, waits for the answers to pending ones, and then stops its actors. The journal belongs
-   * to the actor system and stays open for other groups. A second call returns the stage of the
-   * first.
+   * to the actor system and stays open for other groups. A second call returns the same stage as
+   * the first call.
    *
    * @param timeout how long the whole stop may take. Requests that are still pending then end with
    *     an unknown outcome
@@ -226,7 +227,7 @@ public interface RaftGroup extends RaftClient {
    * refused, what the other members and the client requests are waiting for, and what has changed
    * recently.
    *
-   * @return a stage that completes in the same way as that of {@link #status}
+   * @return a stage that completes in the same way as the one returned by {@link #status}
    */
   default CompletionStage<Explanation> why() {
     return status().thenApply(Explanation::new);

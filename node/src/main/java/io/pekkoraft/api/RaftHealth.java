@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  * balancer.
  *
  * @param alive false if only a restart of the process can help
- * @param ready true if the member has a leader and has applied all commands that were confirmed up
- *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
- *     that the member has caught up and votes again, so that the next member may be stopped. The
- *     limit of two seconds applies to {@link RaftStatus#age}
- * @param reason why the member is not ready. For a ready member it is empty, unless snapshots are
- *     failing and the log is therefore filling up, or some requests to the replicated journal fail
+ * @param ready true if the member has a leader and has applied all commands that were confirmed
+ *     more than two seconds ago. This shows that a majority is reachable. After a restart it also
+ *     shows that the member has caught up and votes again, so a rolling restart may go on to the
+ *     next member. The two seconds are a limit on {@link RaftStatus#age}
+ * @param reason why the member is not ready. For a ready member it is usually empty, but it can
+ *     report that the log is filling up because snapshots are failing, or that some requests to the
+ *     replicated journal fail
  */
 @StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {

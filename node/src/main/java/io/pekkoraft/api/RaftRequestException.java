@@ -5,7 +5,8 @@ import io.pekkoraft.message.Refusal;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A request got no reply. {@link #mayBeDone} tells whether it is safe to send the command again.
+ * Signals that a request got no reply. {@link #mayBeDone} tells whether it is safe to send the
+ * command again.
  *
  * <pre>{@code
  * bank.ask(deposit).exceptionally(thrown -> {
@@ -66,7 +67,8 @@ public final class RaftRequestException extends RuntimeException {
 
   /**
    * Returns true if the command has taken effect or may still do so, at most once. If the result is
-   * false, the command never takes effect and can be sent again. It is always false for a read.
+   * false, the command never takes effect and can be sent again. The result is always false for a
+   * read.
    */
   public boolean mayBeDone() {
     return mayBeDone;

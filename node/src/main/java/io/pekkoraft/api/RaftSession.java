@@ -18,10 +18,11 @@ import org.apache.pekko.annotation.InternalApi;
  * session.close(); // the command above is still answered
  * }</pre>
  *
- * <p>The group ends a session when it has not heard from it for its time to live. The session sends
+ * <p>The group ends a session that has been silent for its whole time to live. The session sends
  * heartbeats automatically, so it stays open while its client is open and can reach the group. A
- * session also ends with its {@linkplain RaftClient#epoch epoch}, and when the member that opened
- * it has to rejoin as a new member. A session that has ended never continues under another id.
+ * session also ends when the group's {@linkplain RaftClient#epoch epoch} changes, and when the
+ * member that opened it has to rejoin as a new member. A session that has ended never continues
+ * under another id.
  */
 @StableApi
 @DoNotInherit
@@ -45,12 +46,13 @@ public interface RaftSession extends AutoCloseable {
   /**
    * Proposes a command, and retries it within {@code timeout} while there is no leader or its
    * outcome is unknown. Several commands may be pending at once, and they may take effect in any
-   * order. If {@code pekko-raft.max-requests} are pending, a further one is {@code Overloaded}.
+   * order. If {@code pekko-raft.max-requests} commands are already pending, a further command ends
+   * with {@code Overloaded}.
    *
    * @return the same as {@link RaftGroup#propose}. The outcome is {@code Indeterminate} only if the
    *     command was sent and then the timeout passed or the session ended; the command may have
    *     taken effect, but at most once. The outcome is {@code Rejected} if the session had ended
-   *     before that; open another session and propose the command there
+   *     before the command was sent. In that case, propose the command through a new session
    */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
@@ -58,7 +60,8 @@ public interface RaftSession extends AutoCloseable {
    * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time to
    * compute when the session expires.
    *
-   * @param afterWait runs just before the first send, if the command was queued
+   * @param afterWait runs just before the command is first sent, but only if the command had to
+   *     wait in a queue
    */
   @InternalApi
   default CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param age an upper bound on the staleness of its state: the member has applied all commands that
  *     were confirmed at least this long ago. It is null if unknown, for example before the member
  *     has caught up after a start. The leader of an idle group may tell the members to sleep, which
- *     suspends heartbeats. The time asleep does not count towards the age, and a delay of the
- *     leader's sleep message adds at most one second
+ *     suspends heartbeats. The time asleep does not count towards the age. A sleeping member
+ *     reports at most one second, even if the leader's messages arrived late
  * @param version the version of the state machine that is active at {@code appliedIndex}
  */
 @StableApi
@@ -103,8 +103,8 @@ public record RaftStatus(
 
   /**
    * Returns the number of entries in this leader's log that a member does not have. The result is
-   * empty if this member is not the leader, or if the other member has not yet told it where its
-   * log ends.
+   * empty if this member is not the leader, or if the other member has not yet reported the end of
+   * its own log.
    */
   public OptionalLong lag(NodeId member) {
     return progress.stream()

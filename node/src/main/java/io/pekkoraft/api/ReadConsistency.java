@@ -33,9 +33,9 @@ public sealed interface ReadConsistency {
   }
 
   /**
-   * The read sees every write that any member confirmed at least {@code age} before the read began.
-   * The member answers from its own state, even without a leader, while it can prove that the state
-   * is recent enough. Otherwise the read works like {@link #linearizable}.
+   * The read sees every write that was confirmed, by any member, {@code age} or longer before the
+   * read began. The member answers from its own state, even without a leader, while it can prove
+   * that the state is recent enough. Otherwise the read works like {@link #linearizable}.
    *
    * @throws IllegalArgumentException if {@code age} is negative
    */
@@ -53,8 +53,8 @@ public sealed interface ReadConsistency {
 
   /**
    * The read sees the log at least up to {@code index}, and waits until this member has applied
-   * that entry. Pass the index of your own write to read that write, or the index of an earlier
-   * read, which may have been answered by another member.
+   * that entry. To see your own write, pass its index. To see at least what an earlier read saw,
+   * pass that read's index, even if another member answered it.
    *
    * @throws IllegalArgumentException if {@code index} is negative
    */

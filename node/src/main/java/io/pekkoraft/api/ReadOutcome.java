@@ -23,7 +23,7 @@ public sealed interface ReadOutcome {
 
   /**
    * Decodes the answer. A refusal becomes a {@link TypedOutcome.Unanswered} with the same reason.
-   * An exception of {@code decode} is passed on to the caller.
+   * An exception thrown by {@code decode} is passed on to the caller.
    */
   default <A> TypedOutcome<A> map(Function<? super byte[], ? extends A> decode) {
     return this instanceof Answered answered
@@ -39,7 +39,7 @@ public sealed interface ReadOutcome {
    * @param answer what {@link StateMachine#query} returned. The array is not copied, so do not
    *     change it
    */
-  @SuppressWarnings("ArrayRecordComponent") // an answer is handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Answered(long index, byte[] answer) implements ReadOutcome {
     @Override
     public String toString() {

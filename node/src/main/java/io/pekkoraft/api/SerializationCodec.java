@@ -32,7 +32,8 @@ final class SerializationCodec<T> implements Codec<T> {
     this.serialization = SerializationExtension.get(system);
     this.type = type;
     if (isConcrete() && !isBound()) {
-      // No error: the application may use only subclasses, or never write a value of this type.
+      // This is only a warning, because the application might use only subclasses, or might never
+      // write a value of this type.
       LOG.warn(
           "{} has no serializer, so a value of exactly this class cannot be written. Bind it, or an"
               + " interface that it implements, in pekko.actor.serialization-bindings.",

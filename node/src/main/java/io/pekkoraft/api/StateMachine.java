@@ -55,8 +55,8 @@ public interface StateMachine {
    * @param index the command's index in the log. Indexes grow, but not always by one
    * @param command the bytes that were proposed. The array is shared, so do not modify it
    * @return the result for the client, which must not be null. Express a refusal as a result too. A
-   *     result may have any size: if it is too large for a message, the client gets it from the
-   *     state machine of the member that it asked
+   *     result may have any size. If it is too large for a message between members, the member that
+   *     the client asked takes it from its own state machine
    */
   byte[] apply(long index, byte[] command);
 
@@ -73,16 +73,17 @@ public interface StateMachine {
   /**
    * Returns true if every command needs a current {@link CommandContext#time}. The leader then adds
    * a timestamp to each command. The result must be the same on all members and must never change.
-   * Timers work without it. The default is false.
+   * Timers work even if the result is false. The default is false.
    */
   default boolean usesTime() {
     return false;
   }
 
   /**
-   * Returns the newest version of its own behaviour that this state machine supports, counted from
-   * 1. It must also support all earlier versions, because the log and the snapshots may have been
-   * written under them. The member calls this method once, when it starts.
+   * Returns the newest version of the application's logic that this state machine supports.
+   * Versions start at 1. The state machine must also support all earlier versions, because the log
+   * and the snapshots may have been written under them. The member calls this method once, when it
+   * starts.
    *
    * <p>To change what commands do, raise this number by one and keep the old behaviour until {@link
    * #useVersion} is called. You can then restart the members one by one, and all of them switch at
@@ -128,8 +129,8 @@ public interface StateMachine {
 
   /**
    * Handles the end of a session that was closed or has expired. The state machine can now release
-   * what the session owned. This method is not called for the keys of {@link
-   * RaftGroup#proposeOnce}.
+   * what the session owned. This method is not called when an idempotency key of {@link
+   * RaftGroup#proposeOnce} expires.
    *
    * @param session the id that {@link CommandContext#session} returned for the session's commands
    */
@@ -137,8 +138,8 @@ public interface StateMachine {
 
   /**
    * Performs a side effect that was requested with {@link CommandContext#effect}. Only the leader
-   * calls this method, after it has applied the entry, and it calls it again if the method throws
-   * or the stage fails. Effects are started in order, and up to 64 run at the same time.
+   * calls this method, after it has applied the entry. It repeats the call if the method throws or
+   * the stage fails. Effects are started in order, and up to 64 run at the same time.
    *
    * <p>A new leader repeats every effect that the log does not record as done. An effect may
    * therefore be carried out more than once; use {@link Effect#id} to detect duplicates.
@@ -167,7 +168,7 @@ public interface StateMachine {
   /**
    * Writes the whole state in a form that {@link #restore} can read. The member calls this method
    * between two commands and applies no commands until it returns. The member also calls it at
-   * startup, to save the empty state in case it has to return to it.
+   * startup to save the empty state, which it may have to restore later.
    *
    * @throws IOException if {@code out} throws it
    */

@@ -5,7 +5,7 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** How the attempt of a leader to hand its leadership to another member ended. */
+/** The outcome of a leader's attempt to transfer its leadership to another member. */
 @StableApi
 @DoNotInherit
 public sealed interface TransferOutcome {
@@ -24,10 +24,10 @@ public sealed interface TransferOutcome {
   }
 
   /**
-   * This member was the leader and has heard from its successor.
+   * The transfer succeeded: this member has heard from the new leader.
    *
    * @param leader the new leader. It is usually, but not always, the member that was asked for
-   * @param term the number of the election that the new leader won
+   * @param term the term in which the new leader was elected
    */
   record Transferred(NodeId leader, long term) implements TransferOutcome {}
 

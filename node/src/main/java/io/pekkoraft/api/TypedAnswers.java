@@ -5,8 +5,9 @@ import java.util.Arrays;
 
 /**
  * The encoding of a {@link TypedStateMachine}'s results: a status byte, followed by the answer if
- * there is one. A result must be equal on all members, so it omits the exception of a failed codec.
- * The encoding must never change, because members compare results with members of earlier releases.
+ * there is one. A result must be equal on all members, so it does not include the exception when a
+ * codec fails. The encoding must never change, because members compare results with members of
+ * earlier releases.
  */
 final class TypedAnswers {
   static final byte[] UNREADABLE = {1};

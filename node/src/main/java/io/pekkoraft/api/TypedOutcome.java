@@ -48,7 +48,7 @@ public sealed interface TypedOutcome<A> {
 
   /**
    * Transforms the answer and keeps its index. An outcome without an answer keeps its reason, and
-   * {@code change} is not called. An exception of {@code change} is passed on to the caller.
+   * {@code change} is not called. An exception thrown by {@code change} is passed on to the caller.
    */
   default <B> TypedOutcome<B> map(Function<? super A, ? extends B> change) {
     return this instanceof Answered<A> answered
@@ -67,10 +67,10 @@ public sealed interface TypedOutcome<A> {
   /**
    * There is no answer.
    *
-   * @param why what happened instead. A serialization failure gives {@code Rejected} if it concerns
-   *     a query, the answer to a query, or a command that was not yet sent. It gives {@code
-   *     Indeterminate} if a member could not deserialize a command, or if it concerns the answer to
-   *     a command that took effect
+   * @param why what happened instead. The reason is {@code Rejected} if serialization fails for a
+   *     query, for the answer to a query, or for a command that was not yet sent. It is {@code
+   *     Indeterminate} if a member cannot deserialize a command, or if a command took effect but
+   *     serialization failed for its answer
    */
   record Unanswered<A>(Outcome why) implements TypedOutcome<A> {
     @Override

@@ -19,12 +19,13 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>As a check, each command is decoded once before it is sent, and is {@code Rejected} if that
- * fails. Every member with the same codec can therefore read the command. To skip the check, an
- * encode-only codec must throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
+ * fails. Every member with the same codec can therefore read a command that passes. A codec that
+ * can only encode skips the check by throwing {@link UnsupportedOperationException} from {@link
+ * Codec#fromBytes}.
  *
- * <p>A member's client does not wait for a leader, so first wait for {@link
- * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
- * whose handle waits and retries by itself.
+ * <p>Requests through a local member do not wait for a leader, so first wait for {@link
+ * RaftClient#whenReady()}. In new code, prefer {@link io.pekkoraft.replicated.Replicated}, whose
+ * handle waits and retries by itself.
  */
 @StableApi
 public final class TypedRaftClient<C, Q, A> {

@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
  * A {@link StateMachine} whose commands, queries and answers are objects instead of bytes. All
  * rules of {@code StateMachine} apply. Use {@link TypedRaftClient} to send it requests.
  *
- * <p>Prefer {@link io.pekkoraft.replicated.Replicated} for a new state, unless you need your own
- * codecs or other methods of {@code StateMachine}. It has a reply type for each command, and it
- * retries safely.
+ * <p>Prefer {@link io.pekkoraft.replicated.Replicated} in new code, unless you need your own codecs
+ * or other methods of {@code StateMachine}. {@code Replicated} has a reply type for each command,
+ * and it retries safely.
  *
  * <p>A member ignores a command that it cannot decode, such as one with a class or an enum constant
  * that it does not know. The outcome is {@code Indeterminate}, because the command stays in the
@@ -78,8 +78,9 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   /**
    * Rethrows an error that is specific to this process. Other members may be able to decode the
    * command, so ignoring the command would make this member diverge. Jackson wraps such errors in
-   * checked exceptions, so the causes of those are searched. An unchecked exception always counts
-   * as an unreadable command, because old logs must replay as before.
+   * checked exceptions, so this method searches the chain of causes. An unchecked exception always
+   * counts as an unreadable command, because replaying an old log must give the same state as it
+   * did in earlier releases.
    */
   private static void rethrowIfProcessSpecific(Throwable thrown) {
     if (thrown instanceof RuntimeException) {

@@ -16,8 +16,9 @@
  * grows with each election; a term has at most one leader. References such as "thesis 6.4" name
  * sections of Diego Ongaro's dissertation, <i>Consensus: Bridging Theory and Practice</i>.
  *
- * <p>A sealed type gets no new cases, so a {@code switch} may rely on the present ones. A record
- * keeps its components, so record patterns keep working too.
+ * <p>Later releases add no cases to a sealed type, so a {@code switch} may rely on the present
+ * ones. They do not change a record's components unless its documentation says so, so record
+ * patterns keep working too.
  */
 @NullMarked
 package io.pekkoraft.api;

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks that are usually short, but may block, without waking a thread for each.
+ * Runs tasks that are usually short, but may block, without waking a thread for each task.
  *
  * <p>A worker takes tasks until the queue is empty. Before it runs a task, it requests another
  * worker if more tasks are queued. A burst of short tasks therefore wakes few threads, and no task
@@ -31,11 +31,14 @@ final class CallbackQueue implements Executor {
   private int workers;
   private boolean hasWarned;
 
-  /** Whether the requested worker got no thread. The next worker to finish replaces it. */
+  /**
+   * Whether a requested worker could not start because of a limit on threads. The next worker that
+   * finishes keeps running in its place.
+   */
   private boolean isWorkerOwed;
 
   /**
-   * @param threads starts each task at once, on a new thread if need be
+   * @param threads an executor that starts each task at once, on a new thread if necessary
    */
   CallbackQueue(Executor threads, int maxWorkers) {
     if (maxWorkers < 1) {
@@ -63,7 +66,7 @@ final class CallbackQueue implements Executor {
       threads.execute(this::work);
     } catch (RejectedExecutionException systemHasEnded) {
       work();
-    } catch (OutOfMemoryError noThread) { // how the JVM reports the system's limit on threads
+    } catch (OutOfMemoryError noThread) { // the operating system's thread limit is reached
       if (!leaveToOtherWorkers()) {
         work();
       }
@@ -118,7 +121,10 @@ final class CallbackQueue implements Executor {
     }
   }
 
-  /** Removes the calling worker, or returns false if it must replace one that got no thread. */
+  /**
+   * Removes the calling worker, or returns false if it must keep running in place of a worker that
+   * could not start.
+   */
   private synchronized boolean retire() {
     if (isWorkerOwed) {
       isWorkerOwed = false;

@@ -10,9 +10,9 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * The boundary between the library's threads and the application's callbacks, one for each actor
- * system. Every stage that the application gets passes through {@link #handOver}, so a callback
- * that blocks holds up no member, no other request and no deadline.
+ * Moves the application's callbacks off the library's threads. Each actor system has one instance.
+ * Every stage that the application gets passes through {@link #handOver}, so a blocking callback
+ * cannot delay a member, another request or a deadline.
  */
 public final class Completions implements Extension {
   private static final ExtensionId<Completions> ID =
@@ -43,9 +43,9 @@ public final class Completions implements Extension {
   }
 
   /**
-   * Returns a stage with the same result that is completed on the {@link #executor}. Cancelling it
-   * does not cancel the given stage. Returns the given stage itself if it is already complete, or
-   * if {@code pekko-raft.direct-completion} is on.
+   * Returns a new stage that has the same result but is completed on the {@link #executor}.
+   * Cancelling the new stage does not cancel the given stage. Returns the given stage itself if it
+   * is already complete, or if {@code pekko-raft.direct-completion} is on.
    */
   public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
     if (isDirect || isComplete(stage)) {

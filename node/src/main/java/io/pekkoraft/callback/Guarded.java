@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 /**
  * A proxy that protects members from failures of an observer or a tracer, by the rules of {@link
  * UserCode}. A call that throws or returns null is logged and delegated to a no-op fallback. Only
- * the first failure is logged as a warning, since every request may cause one.
+ * the first failure is logged as a warning, since the failure may recur with every request.
  */
 public final class Guarded implements InvocationHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Guarded.class);

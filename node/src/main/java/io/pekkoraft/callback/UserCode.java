@@ -42,8 +42,8 @@ public final class UserCode {
 
   /**
    * Like {@link #run}, but passes fatal errors to the handler too. Use it inside a completion
-   * stage. The stage would swallow a rethrown error, and a watch or a leader's work would then stop
-   * unnoticed.
+   * stage, which would swallow a rethrown error. Long-running work, such as a watch or a task that
+   * runs on the leader, would then stop unnoticed.
    */
   public static boolean runInStage(Runnable code, Consumer<Throwable> onFailure) {
     try {

@@ -17,8 +17,8 @@ final class ActorSystemScheduler implements ClientScheduler {
   private final Completions completions;
 
   /**
-   * Runs timers on the growing callback pool, because a session may expire if its keep-alive is
-   * late.
+   * Runs timers on the callback pool, which adds a thread when all its threads are busy. A timer
+   * must not wait for a thread, because a session may expire if its keep-alive is late.
    */
   private final ExecutionContext timers;
 

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * local ones, and the answers are sent back in batches. Used by one actor, except for the methods
  * that say otherwise.
  *
- * <p>Any member accepts requests, because a redirect would fail for a client that cannot reach the
- * leader.
+ * <p>Followers accept requests too, and do not redirect the client, because the client may be
+ * unable to reach the leader.
  */
 final class ClientEndpoint {
   /** Tells the actor to call {@link #flush}. */
@@ -111,7 +111,7 @@ final class ClientEndpoint {
       onRequests(caller, requests);
     } else if (message instanceof Look look) {
       onLook(caller, look);
-    } else { // The client has another protocol version. Reply with this version and no message.
+    } else { // The client has another protocol version. Reply with our version only.
       caller.back.tell(
           new ClientEnvelope(
               clients.own(), caller.name.client(), false, ClientEnvelope.VERSION, null));
@@ -158,7 +158,7 @@ final class ClientEndpoint {
         look.waiting().stream().filter(id -> !caller.waiting.contains(id)).toList();
     ServedMember member = clients.member(look.group());
     ServedMember withheld = clients.withheldMember(look.group());
-    if (withheld != null) { // it takes no requests, but answers a MemberLookup
+    if (withheld != null) { // an internal group: it serves only member lookups
       withheld.look(
           view ->
               reply(

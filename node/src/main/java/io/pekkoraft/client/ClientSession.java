@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * until it is closed. Thread-safe.
  *
  * <p>The group stores a limited number of answers per session. Commands beyond that limit wait in a
- * backlog, and are numbered when they leave it. Only one thread at a time sends them, which
- * preserves their order.
+ * backlog, and are numbered when they leave it. Only one thread at a time sends commands from the
+ * backlog, which preserves their order.
  */
 public final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
@@ -60,7 +60,7 @@ public final class ClientSession implements RaftSession {
   private volatile @Nullable Outcome endReason;
 
   /**
-   * @param viewEpoch the epoch to which the owning client view is bound
+   * @param viewEpoch the epoch binding of the {@code RaftClient} view that created this session
    */
   ClientSession(
       RetryingClient client,
@@ -104,7 +104,8 @@ public final class ClientSession implements RaftSession {
     if (client.isClosed()) {
       return CompletableFuture.completedFuture(Refusal.CLIENT_OF_SESSION_CLOSED);
     }
-    // Return a dependent stage, because cancelling the inner one would skip the bookkeeping.
+    // Return a dependent stage. If the caller could cancel the original stage, the session would
+    // never record the command as answered.
     return scheduler.handOver(
         propose(command, timeout, viewEpoch, afterWait).thenApply(outcome -> outcome));
   }
@@ -112,7 +113,7 @@ public final class ClientSession implements RaftSession {
   /**
    * Proposes a command for internal callers. The stage is completed on the library's own threads.
    *
-   * @param commandEpoch the epoch of the view that proposes the command
+   * @param commandEpoch the epoch binding of the {@code RaftClient} view that proposes the command
    */
   CompletionStage<Outcome> propose(
       byte[] command, Duration timeout, EpochBinding commandEpoch, Runnable afterWait) {
@@ -215,7 +216,7 @@ public final class ClientSession implements RaftSession {
       } else if (id == 0) {
         ready = open(left).copy();
       } else if (window.maySend(number)) {
-        ready = CompletableFuture.completedFuture(READY); // its turn has just come
+        ready = CompletableFuture.completedFuture(READY); // the window has just made room
       } else {
         ready = window.turn(number).thenApply(turn -> READY);
       }
@@ -269,8 +270,9 @@ public final class ClientSession implements RaftSession {
   }
 
   /**
-   * Records whether the outcome says that the session has ended. Once it has ended, an epoch
-   * mismatch is replaced by the reason for the end.
+   * Records the end of the session if the outcome reports it. Returns the outcome, unless it is an
+   * epoch mismatch in a session that has ended. In that case, returns the reason why the session
+   * ended.
    */
   private Outcome checkSessionEnd(Outcome outcome) {
     if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
@@ -295,7 +297,9 @@ public final class ClientSession implements RaftSession {
     };
   }
 
-  /** All commands that wait for the session to open share one request. */
+  /**
+   * Opens the session. All commands that are waiting for this share a single request to open it.
+   */
   private CompletableFuture<Outcome> open(Duration timeout) {
     CompletableFuture<Outcome> present = opening;
     if (present == null || present.isDone()) {

@@ -20,9 +20,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the {@link ClientEnvelope}s that reach this process: requests to its {@link
- * ClientEndpoint}, and answers to its own remote clients, which also share its {@link PollTimer}.
- * One for each actor system. Thread-safe.
+ * Routes the {@link ClientEnvelope}s that reach this process. Requests go to the {@link
+ * ClientEndpoint}, and answers go to the remote clients that run in this process. This class also
+ * holds the {@link PollTimer} that those clients share. Each actor system has one instance.
+ * Thread-safe.
  */
 public final class Clients implements Extension {
   /** The actor's name below {@code /system}. No member actor can have this name. */
@@ -126,12 +127,18 @@ public final class Clients implements Extension {
     withheld.add(group);
   }
 
-  /** Returns the local member of a group, or null if there is none or the group is withheld. */
+  /**
+   * Returns the local member of a group, or null if there is none or the group is {@linkplain
+   * #withhold internal}.
+   */
   @Nullable ServedMember member(String group) {
     return withheld.contains(group) ? null : members.get(group);
   }
 
-  /** Returns the local member of a withheld group, or null. It answers only member lookups. */
+  /**
+   * Returns the local member of an internal group, or null. Remote clients may ask such a member
+   * only for the group's addresses.
+   */
   @Nullable ServedMember withheldMember(String group) {
     return withheld.contains(group) ? members.get(group) : null;
   }

@@ -5,7 +5,10 @@ import io.pekkoraft.api.RaftClient;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** A member that can answer the library's own commands without waking a thread for callbacks. */
+/**
+ * A member that can answer the library's own commands without switching to a thread of the callback
+ * pool.
+ */
 public interface DirectProposals {
   /**
    * As {@link RaftClient#propose}, but a thread of the member may complete the stage. Dependent

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Restricts a set of requests to one epoch. If no epoch is given, the binding takes the one in
+ * Restricts a set of requests to one epoch. If no epoch is given, the binding adopts the epoch in
  * which the first request is served. Thread-safe.
  *
  * <p>The epoch is checked on the request, not on the reply, so that a request for another epoch
@@ -33,7 +33,8 @@ public final class EpochBinding {
   /**
    * Returns whether the given epoch may serve a request, and binds to it if still unbound.
    *
-   * @param present the current epoch, or 0 if the members report none, which admits every request
+   * @param present the current epoch, or 0 if the members report none. For 0 the result is always
+   *     true
    */
   public boolean admits(long present) {
     return this == NONE

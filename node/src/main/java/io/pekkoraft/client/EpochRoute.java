@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Sends requests to a group without a session, for callers whose requests are idempotent. Each
- * request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route now uses
- * another one. Thread-safe.
+ * request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route has moved
+ * to another epoch. Thread-safe.
  */
 public interface EpochRoute {
   /** Returns a route that sends all requests to one member. */
@@ -43,7 +43,10 @@ public interface EpochRoute {
   /** Returns the epoch that currently serves requests, or 0 while it is unknown. */
   long epoch();
 
-  /** As {@link DirectProposals#proposeDirectly}, so a member's thread may complete the stage. */
+  /**
+   * Proposes a command in the given epoch. As with {@link DirectProposals#proposeDirectly}, a
+   * member's thread may complete the stage.
+   */
   CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout);
 
   /** As {@link io.pekkoraft.api.RaftClient#read}. */

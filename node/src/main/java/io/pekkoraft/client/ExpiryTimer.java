@@ -43,10 +43,13 @@ public final class ExpiryTimer implements Extension {
   private final LongSupplier monotonicNanos;
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
 
-  /** The queues that may have deadlines, by their numbers. A tick visits only these. */
+  /**
+   * The queues that may have deadlines, keyed by {@link Entry#number}. A <i>visit</i> is one pass
+   * over these queues, which a tick makes when a deadline may be due.
+   */
   private final ConcurrentSkipListMap<Long, Entry> watched = new ConcurrentSkipListMap<>();
 
-  /** Whether a queue has got an earlier deadline since the last visit began. */
+  /** Whether a queue's earliest deadline has moved closer since the last visit began. */
   private volatile boolean hasEarlierDeadline;
 
   /** The time of the next visit, unless an earlier deadline is added. */
@@ -126,7 +129,10 @@ public final class ExpiryTimer implements Extension {
     furtherTask.run();
   }
 
-  /** Returns the time until the next visit is due. */
+  /**
+   * Notifies the owners of queues with overdue requests, and returns the time until the next visit
+   * is due.
+   */
   private long visit() {
     long restNanos = LONGEST_REST_NANOS;
     for (Entry entry : watched.values()) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Both paths share one {@link KnownEpochs}. A request is sent only in the current epoch, and its
  * answer is accepted only if that epoch is still current. The writes of a process therefore cannot
- * alternate between two histories.
+ * alternate between two epochs of the group.
  *
  * <p>When a request is refused or slow, the route probes the local member with a small read,
  * because the member's status would not reveal a hung state machine. If the probe fails locally but
@@ -40,7 +40,10 @@ public final class GroupRoute implements EpochRoute {
   /** The timeout and interval of local probes, and the age at which a request counts as slow. */
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
 
-  /** Includes the time that a new remote client needs to connect and find the leader. */
+  /**
+   * The timeout of remote probes. It includes the time that a new remote client needs to connect
+   * and find the leader.
+   */
   private static final Duration REMOTE_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   /** The route to the members in other processes. */
@@ -66,7 +69,10 @@ public final class GroupRoute implements EpochRoute {
   /** The local member's epoch, as last reported to {@link #epochs}. */
   private volatile long memberEpoch;
 
-  /** Held while a remote client starts, so that a member's thread never waits for that start. */
+  /**
+   * The lock that is held while a remote client starts. It is separate from the route's lock, so
+   * that a member's thread never waits for that start.
+   */
   private final Object connecting = new Object();
 
   // The route's lock guards changes of these fields. It is never held while a request is sent or
@@ -101,8 +107,8 @@ public final class GroupRoute implements EpochRoute {
 
   /**
    * Routes later requests to the given member, or to the remote client if it is null. Once a route
-   * has been without a member, it keeps its remote client, which tracks membership changes in case
-   * it is needed again.
+   * has been without a member, it keeps its remote client open. That client continues to track
+   * membership changes, so it is ready if the route needs it again.
    */
   public void use(@Nullable RaftGroup next) {
     if (next == null) {
@@ -122,7 +128,10 @@ public final class GroupRoute implements EpochRoute {
     abandoned.forEach(Request::abandon);
   }
 
-  /** From now on, only this epoch and those that replace it serve requests. */
+  /**
+   * Restricts later requests to the given epoch, or to an epoch that replaces it in a recovery or
+   * restore.
+   */
   public void expect(long epoch) {
     epochs.expect(epoch);
   }
@@ -140,10 +149,10 @@ public final class GroupRoute implements EpochRoute {
    * Reports the local member's epoch to {@link #epochs}. The report counts even if the member has
    * no leader.
    *
-   * <p>If this node is the only configured member, a change of its epoch means that it has
-   * abandoned a group that it formed by mistake. The new epoch then overrides the known one. On any
+   * <p>If this node is the only configured member, a new epoch means that the node formed a group
+   * by mistake and has now abandoned that group. The new epoch then overrides the known one. On any
    * other node, a change means that the member lost its data and joined whichever group it found.
-   * That epoch is treated as an ordinary report.
+   * The new epoch then has no priority over the epochs that other members report.
    */
   private synchronized void reportMemberEpoch() {
     long named = member == null ? 0 : member.epoch();
@@ -155,7 +164,10 @@ public final class GroupRoute implements EpochRoute {
     memberEpoch = named;
   }
 
-  /** Waits until the remote client has found the leader. For a route without a local member. */
+  /**
+   * Waits until the remote client has found the leader. Call this only on a route without a local
+   * member.
+   */
   public CompletionStage<Done> whenReady(Duration timeout) {
     return connected().whenReady(timeout);
   }
@@ -192,7 +204,10 @@ public final class GroupRoute implements EpochRoute {
         toOthers);
   }
 
-  /** Retries a failed read remotely. A damaged store fails only some reads, so probes miss it. */
+  /**
+   * Retries a failed read remotely. Probes may not detect a damaged store, because only some of its
+   * reads fail.
+   */
   private CompletionStage<ReadOutcome> orElse(
       ReadOutcome own, Function<EpochRoute, CompletionStage<ReadOutcome>> toOthers) {
     boolean hasFailed =
@@ -243,7 +258,7 @@ public final class GroupRoute implements EpochRoute {
       long present,
       Function<RaftClient, CompletionStage<R>> request) {
     long ofMember = own.epoch();
-    if (ofMember == 0) { // Not running. Bind the request, in case it starts in another epoch.
+    if (ofMember == 0) { // The member is not running, and may start in another epoch.
       return request.apply(own.inEpoch(present));
     } else if (ofMember == present) {
       return request.apply(own);
@@ -265,7 +280,7 @@ public final class GroupRoute implements EpochRoute {
     boolean isAnswer = result != null && request.type.failureOf(result) == null;
     synchronized (this) {
       if (!unanswered.remove(request)) {
-        return; // it is being abandoned, and a closed remote client may have rejected it
+        return; // already abandoned; the result may just come from closing the remote client
       }
       wasRefused |= !isAnswer;
     }

@@ -26,12 +26,18 @@ public final class KnownEpochs {
     this.staysInFormation = staysInFormation;
   }
 
-  /** For a client that follows a group which was formed again. */
+  /**
+   * Creates an instance for a client that switches to the new formation if its group is formed
+   * again.
+   */
   public static KnownEpochs ofAnyFormation() {
     return new KnownEpochs(false);
   }
 
-  /** For a client that stays with the first formation that it sees with a leader. */
+  /**
+   * Creates an instance for a client that never leaves the first formation in which it finds a
+   * leader.
+   */
   public static KnownEpochs ofOneFormation() {
     return new KnownEpochs(true);
   }
@@ -58,7 +64,9 @@ public final class KnownEpochs {
     }
   }
 
-  /** Pins the client to the formation of this authoritative epoch, overriding earlier reports. */
+  /**
+   * Pins the client to the formation of the given epoch, whatever the members have reported so far.
+   */
   synchronized void expect(long epoch) {
     if (epoch != 0) {
       present = note(epoch);
@@ -83,7 +91,10 @@ public final class KnownEpochs {
     return newest.stream().anyMatch(test::test);
   }
 
-  /** Tells an operator why a member of an epoch other than the present one is not used. */
+  /**
+   * Explains to an operator why the client ignores a member in the given epoch, which is not the
+   * present one.
+   */
   synchronized String whyNotUsed(long epoch) {
     if (newest.stream().anyMatch(known -> EpochRule.relate(known, epoch) == Relation.PREDECESSOR)) {
       return "has a member of another epoch, which a recovery or restore has replaced: stop that"

@@ -16,8 +16,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Keeps track of where a group's members are, for a process whose configured list may be out of
- * date. It asks processes that it knows, and they name the leader, the members and their epoch.
- * Used by one actor; {@link #addresses} and {@link #mayBeCurrent} may be called by any thread.
+ * date. It asks the processes that it already knows, and their answers name the leader, the members
+ * and the epoch. Used by one actor; {@link #addresses} and {@link #mayBeCurrent} may be called by
+ * any thread.
  */
 public final class MemberLookup {
   private final String group;
@@ -26,9 +27,10 @@ public final class MemberLookup {
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
   /**
-   * The processes whose latest answer listed no members. A leader that answers this way runs 0.2.0,
-   * whose messages carry no epoch. Such messages cannot be recognized by their content: 0.2.0 sends
-   * a counter in the same field, and it grows into the epoch's bits on the fourth day of a term.
+   * The processes whose latest answer listed no members. A leader that answers this way runs
+   * version 0.2.0, whose messages carry no epoch. Such messages cannot be recognized by their
+   * content. Version 0.2.0 sends a counter in the field that now also holds the epoch, and on the
+   * fourth day of a term that counter grows into the bits that are used for the epoch.
    */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
@@ -36,7 +38,8 @@ public final class MemberLookup {
   private volatile Set<String> learned = Set.of();
 
   /**
-   * @param configured Artery addresses that are never forgotten; called by any thread
+   * @param configured supplies the configured Artery addresses, which are always kept. Any thread
+   *     may call it
    */
   public MemberLookup(
       ActorSystem<?> system, String group, Supplier<? extends Collection<String>> configured) {
@@ -73,8 +76,8 @@ public final class MemberLookup {
   }
 
   /**
-   * Updates the addresses. Any known process can add some. Only the leader can remove some, since
-   * the list of any other member may be out of date.
+   * Updates the addresses. An answer from any known process can add addresses. Only the leader's
+   * answer can remove addresses, since the list of any other member may be out of date.
    *
    * @param leader address of the process that is known to lead; empty if there is none
    */
@@ -87,7 +90,8 @@ public final class MemberLookup {
       return;
     }
     if (answer.process().equals(leader)) {
-      // The other processes are no longer asked. Their lists may have been empty only at startup.
+      // Forget the other processes' empty answers. Those processes may just have been starting, and
+      // they are not asked again while the leader is known.
       withoutEpoch.clear();
     }
     withoutEpoch.remove(answer.process());

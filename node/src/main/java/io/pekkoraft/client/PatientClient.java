@@ -60,7 +60,8 @@ public final class PatientClient {
   }
 
   /**
-   * Returns a function that proposes a command with a key, within a timeout.
+   * Returns a function that takes a command and a timeout, and proposes the command with the given
+   * idempotency key.
    *
    * @throws IllegalArgumentException if {@link RaftClient#proposeOnce} would reject the arguments,
    *     even if the group has not formed yet
@@ -178,7 +179,10 @@ public final class PatientClient {
                 type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
   }
 
-  /** Stops the retries if {@code NoLeader} comes from a stopped member or a closed client. */
+  /**
+   * Turns {@code NoLeader} into {@code MemberFailed} if the member has stopped or the client is
+   * closed, so that the request is not retried.
+   */
   private static Outcome ended(Outcome failure) {
     return failure instanceof Outcome.NoLeader none
             && (Refusal.MEMBER_STOPPED.isCauseOf(none) || Refusal.CLOSED.isCauseOf(none))

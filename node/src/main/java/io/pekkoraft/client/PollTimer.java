@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
  * there are clients. Thread-safe.
  *
  * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle)
- * client is notified once every {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, that
- * interval is multiplied by the number of resting clients. When a member's process disconnects or
- * reconnects, all resting clients poll, because the process may have been replaced.
+ * client is notified once every {@link #IDLE_ROUNDS} rounds. With {@code pekko-raft.sleep.clients},
+ * that interval is multiplied by the number of resting clients. When a member's process disconnects
+ * or reconnects, all resting clients poll, because the process may have been replaced.
  */
 final class PollTimer {
-  /** The number of rounds between polls of a member that has no pending requests. */
+  /**
+   * The number of rounds between a client's polls when it has no pending requests at the polled
+   * member.
+   */
   static final int IDLE_ROUNDS = 20;
 
   /**
@@ -37,14 +40,15 @@ final class PollTimer {
   private static final int SLEEP_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
 
   /**
-   * The usual limit on resting clients that poll in one round. It spreads the polls after the loss
-   * of a process, when the members may be busy with elections.
+   * The usual limit on resting clients that poll in one round. When a process is lost, this limit
+   * spreads the polls over several rounds, because the members may be busy with elections.
    */
   private static final int TURNS_IN_A_ROUND = 50;
 
   /**
    * After a round with more polls than this, active clients skip some rounds. Otherwise the polls
-   * of a thousand clients could crowd out requests, and late answers would make members look lost.
+   * of a thousand clients could crowd out requests, and the answers could be so late that clients
+   * would consider the members unreachable.
    */
   private static final int POLLS_IN_AN_INTERVAL = 300;
 
@@ -65,13 +69,13 @@ final class PollTimer {
   private final int longestRestRounds;
   private final Set<Client> awake = new LinkedHashSet<>();
 
-  /** The round of each resting client's last visit, oldest first. */
+  /** The round in which each resting client was last notified, oldest first. */
   private final Map<Client, Long> resting = new LinkedHashMap<>();
 
   /** The clients that watch each process. */
   private final Map<String, Set<Client>> watchers = new TreeMap<>();
 
-  /** The recent polls. Each round subtracts {@link #POLLS_IN_AN_INTERVAL}. */
+  /** A count of recent polls. Each round reduces it by {@link #POLLS_IN_AN_INTERVAL}. */
   private int recentPolls;
 
   private long round;
@@ -95,9 +99,9 @@ final class PollTimer {
   }
 
   /**
-   * Adds a client, which is awake.
+   * Adds a client, which starts out active.
    *
-   * @param tell must not block
+   * @param tell sends a notification to the client, and must not block
    */
   synchronized Client add(Consumer<Message> tell) {
     if (stop == null) {

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 
 /**
- * A request in a {@link RequestQueue}. It ends exactly once, by the first of three events: its
- * answer, its deadline, or the closing of the queue. Thread-safe.
+ * A request in a {@link RequestQueue}. It ends exactly once, when the first of three events occurs:
+ * its answer, its deadline, or the closing of the queue. Thread-safe.
  *
  * @param <R> the type of its result
  */
@@ -181,8 +181,8 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   /**
-   * Sets {@code taken} and then reads {@code done}. A thread that ends the request does it the
-   * other way round, so at least one of the two sees what the other did.
+   * Sets {@code taken} and then reads {@code done}. A thread that ends the request sets {@code
+   * done} and then reads {@code taken}, so at least one of the two threads sees the other's write.
    */
   @Override
   public boolean mayTakeEffect() {

@@ -8,7 +8,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
-/** Implements one call of {@link io.pekkoraft.api.RaftClient#whenReady} by polling health. */
+/**
+ * Implements one call of {@link io.pekkoraft.api.RaftClient#whenReady} by polling a health check.
+ */
 public final class Readiness {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -28,7 +30,7 @@ public final class Readiness {
   }
 
   /**
-   * @param health the health check, which gets a short time to answer even if the timeout is zero
+   * @param health the health check. It is given a short time to answer even if the timeout is zero
    * @return a stage for the application; cancelling it ends the polling
    */
   public static CompletionStage<Done> await(

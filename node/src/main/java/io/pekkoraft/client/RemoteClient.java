@@ -29,18 +29,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
- * its own sessions. A session holds a limited number of unanswered commands, so the client has a
- * {@link SessionPool}. Idle sessions are closed only if {@code pekko-raft.sleep.clients} is on,
- * because the end of a session is visible to the state machine.
+ * its own sessions. One session allows only a limited number of unanswered commands, so the client
+ * keeps several sessions in a {@link SessionPool}. Idle sessions are closed only if {@code
+ * pekko-raft.sleep.clients} is on, because the end of a session is visible to the state machine.
  */
 public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCloseable {
-  /** Room in the queue for opening, keeping alive and closing sessions. */
+  /** Extra room in the queue for the requests that open a session, keep it alive or close it. */
   private static final int SPARE_REQUESTS = 64;
 
   /**
-   * Numbers the client actors. Pekko stops actors in the order of their names, so all numbers have
-   * ten digits. The order is then independent of earlier clients in this JVM, and simulations are
-   * reproducible.
+   * Numbers the client actors. Pekko stops actors in the alphabetical order of their names. All
+   * numbers have ten digits, so that this order does not depend on how many clients this JVM has
+   * started before. That keeps simulations reproducible.
    */
   private static final AtomicLong STARTED = new AtomicLong(1_000_000_000);
 
@@ -195,7 +195,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
       EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
     Function<Duration, CompletionStage<ReadOutcome>> attempt =
         left -> queue.submitRead(query, consistency, left, epoch::admits);
-    // A read has no effect, so nothing about it is indeterminate.
+    // A read has no effect, so report Indeterminate as a plain timeout.
     UnaryOperator<Outcome> definite =
         failure ->
             failure instanceof Outcome.Indeterminate ? new Outcome.TimedOut(timeout) : failure;

@@ -34,14 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link RemoteClient}. It polls the members and marks unresponsive ones as lost.
- * Answers to polls go to the {@link RemoteGroup}, and requests and their outcomes to the {@link
- * RequestSender}. Each client has its own actor, so that a busy group does not delay others.
+ * The actor of a {@link RemoteClient}. It polls the members and marks unresponsive ones as lost. It
+ * passes the answers to polls to the {@link RemoteGroup}, and lets the {@link RequestSender} handle
+ * requests and their outcomes. Each client has its own actor, so that a busy group does not delay
+ * others.
  *
- * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer} then visits it
- * only when a poll is due. The next request or question about its health wakes it. With {@code
- * pekko-raft.sleep.clients}, the members' answers may be old by then. The client then asks them
- * again before it sends anything, since the group may have another leader or be in another epoch.
+ * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer}, whose ticks
+ * are called <i>rounds</i>, then notifies it only when a poll is due. The next request or health
+ * check wakes the client. With {@code pekko-raft.sleep.clients}, the members' last answers may be
+ * old by then. The client then polls the members again before it sends anything, since the group
+ * may have another leader or be in another epoch.
  */
 final class RemoteClientActor {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteClientActor.class);
@@ -107,7 +109,9 @@ final class RemoteClientActor {
   private final List<GetHealth> healthQuestions = new ArrayList<>();
   private boolean isResting;
 
-  /** The time up to which the rounds of the current rest have been counted. */
+  /**
+   * The time up to which {@link #countRoundsOfRest} has counted rounds while the client is resting.
+   */
   private long countedNanos;
 
   private boolean closing;
@@ -365,7 +369,10 @@ final class RemoteClientActor {
     }
   }
 
-  /** Suspects the process. It may have died, or only the connection may have failed. */
+  /**
+   * Sends no new requests to the process until it answers again. It may have died, or only the
+   * connection may have failed.
+   */
   private Behavior<Object> onConnectionClosed(PollTimer.ConnectionClosed closed) {
     countRoundsOfRest();
     RemoteMember contact = group.contact(closed.process());
@@ -392,7 +399,10 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  /** Answers pending health checks. After a rest, they wait for fresh answers from the members. */
+  /**
+   * Answers pending health checks. If the client has just woken up, the checks wait for fresh
+   * answers from the members.
+   */
   private void answerHealthQuestions() {
     if (healthQuestions.isEmpty()) {
       return;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A remote client's view of its group: the members, the leader and the epoch. It learns them from
- * the members' answers to its polls, and chooses where a request goes. Used by one actor.
+ * the members' answers to its polls, and chooses where a request goes. Time is counted in
+ * <i>rounds</i>, which are the ticks of the {@link PollTimer}. Used by one actor.
  */
 final class RemoteGroup {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
@@ -50,8 +51,8 @@ final class RemoteGroup {
   /**
    * @param ownProcess the Artery address of the client's process
    * @param queue the request queue, through which the epoch is published to other threads
-   * @param endpoints how to send to a process; throws {@link IllegalArgumentException} if the text
-   *     is not an address
+   * @param endpoints returns a sender for the process at a given address; throws {@link
+   *     IllegalArgumentException} if the address is invalid
    */
   RemoteGroup(
       String name,
@@ -192,7 +193,10 @@ final class RemoteGroup {
     }
   }
 
-  /** Switches to the present epoch of {@link KnownEpochs}, which other routes update too. */
+  /**
+   * Switches to the present epoch of {@link KnownEpochs}. That object may be shared with a {@link
+   * GroupRoute}, which can change the epoch too.
+   */
   void enterPresentEpoch() {
     long before = queue.epoch();
     long present = epochs.present();
@@ -217,8 +221,9 @@ final class RemoteGroup {
   }
 
   /**
-   * Returns whether the process knows a leader in the current epoch. Outdated answers count too.
-   * Otherwise, after an idle period, the first process to answer would decide the epoch.
+   * Returns whether the process knows a leader in the current epoch. An answer from before the
+   * client went idle counts too. If it did not, the first process to answer after an idle period
+   * would decide the epoch.
    */
   private boolean hasLeaderOfEpoch(RemoteMember contact) {
     return contact.isReachable() && isOfEpoch(contact) && contact.knowsLeader;
@@ -276,9 +281,9 @@ final class RemoteGroup {
 
   /**
    * Returns whether the view comes from a removed member whose pending requests should be resent
-   * elsewhere at once. A removed member reports a commit index but no term. It would hold the
-   * requests for an election timeout. Only the journal's clients ({@code AT_LEADER}) resend,
-   * because all their requests are idempotent.
+   * elsewhere at once. A removed member reports a commit index but no term. Such a member would
+   * leave the requests unanswered for an election timeout. Only the journal's clients ({@code
+   * AT_LEADER}) resend, because all their requests are idempotent.
    */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
@@ -336,7 +341,10 @@ final class RemoteGroup {
         && !contact.process.equals(ownProcess);
   }
 
-  /** Returns the member for the next weak read, or null if none is reachable. */
+  /**
+   * Returns the member for the next weak read, which is a read that does not need the leader.
+   * Returns null if no member is reachable.
+   */
   @Nullable RemoteMember nextMember() {
     if (weakReads == WeakReads.AT_LEADER) {
       RemoteMember preferred = routeToLeader();

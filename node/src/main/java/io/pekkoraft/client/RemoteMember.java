@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 
 /**
  * A remote client's record of one process that has, or may have, a member of its group. The client
- * polls the process with {@link ClientMessage.Look}: five times in an election timeout while it
- * waits for an answer from there, and otherwise rarely.
+ * polls the process with {@link ClientMessage.Look}. While it is waiting for an answer from the
+ * process, it polls once in every <i>round</i>, which is a fifth of the election timeout. Otherwise
+ * it polls rarely.
  */
 final class RemoteMember {
   /** A member that misses this many polls in a row is considered lost. */
@@ -19,7 +20,7 @@ final class RemoteMember {
   /** A member that misses this many polls in a row gets no new requests. */
   static final int POLLS_UNTIL_SUSPECTED = 3;
 
-  /** A poll asks about no more overdue requests than this. */
+  /** The maximum number of overdue requests that one poll asks about. */
   private static final int MAX_OVERDUE = 1_000;
 
   /** The Artery address. */
@@ -43,8 +44,8 @@ final class RemoteMember {
   long answeredNanos;
 
   /**
-   * Whether the client has been idle for long since this process last answered. If so, the process
-   * gets no requests until it answers again.
+   * Whether this process's last answer is too old to trust, because the client has been idle for a
+   * long time. If so, the process gets no requests until it answers again.
    */
   boolean isOutdated;
 

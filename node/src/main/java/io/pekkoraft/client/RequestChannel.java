@@ -16,7 +16,8 @@ public interface RequestChannel {
   /**
    * Makes one attempt to send an idempotent request.
    *
-   * @param inEpoch implements {@link io.pekkoraft.message.ClientRequest#admitsEpoch}
+   * @param inEpoch tests whether a given epoch may serve the request; see {@link
+   *     io.pekkoraft.message.ClientRequest#admitsEpoch}
    * @return a stage that completes within the timeout
    */
   CompletionStage<Outcome> submitOnce(
@@ -34,6 +35,6 @@ public interface RequestChannel {
   /** The epoch of the members that serve the requests; 0 while it is unknown. */
   long epoch();
 
-  /** The application's tracing. */
+  /** Returns the application's request tracer. */
   RequestTracer tracer();
 }

@@ -8,19 +8,23 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * Limits the unanswered requests of all members in a process: {@code
+ * Limits the unanswered requests of all members in a process to {@code
  * pekko-raft.total-max-requests}. Each request holds one credit. A member may take any unused
- * credits, and is guaranteed an equal share among the members that have requests. So a group that
- * is stuck cannot make another one refuse all requests. Thread-safe, and without locks.
+ * credits, and each member that has pending requests is guaranteed an equal share of the total. So
+ * a group that is stuck cannot make another group refuse all requests. Thread-safe, and without
+ * locks.
  *
  * <p>The remote clients of the process share a second set of credits in the same way, so they take
- * none from its members.
+ * no credits from the members.
  */
 public final class RequestCredits implements Extension {
   private static final String TOTAL = "pekko-raft.total-max-requests";
   private static final String OF_MEMBER = "pekko-raft.max-requests";
 
-  /** By default, this many members can reach their own limits at the same time. */
+  /**
+   * The default total is enough for this many members to reach their individual limits at the same
+   * time.
+   */
   private static final long AUTO_MEMBERS = 8;
 
   private static final ExtensionId<RequestCredits> OF_REMOTE_CLIENTS =
@@ -40,7 +44,7 @@ public final class RequestCredits implements Extension {
   }
 
   /**
-   * @throws ConfigException naming the key that is out of range
+   * @throws ConfigException if a setting is out of range; the message names its key
    */
   public static RequestCredits from(Config config) {
     if (config.getString(TOTAL).equals("auto")) {
@@ -60,13 +64,13 @@ public final class RequestCredits implements Extension {
   }
 
   /**
-   * @throws ConfigException naming the key that is out of range
+   * @throws ConfigException if a setting is out of range; the message names its key
    */
   static RequestCredits ofRemoteClients(ActorSystem<?> system) {
     return OF_REMOTE_CLIENTS.apply(system);
   }
 
-  /** For a queue that shares no limit with others. */
+  /** Returns unlimited credits, for a queue that shares no limit with other queues. */
   static RequestCredits unlimited() {
     return new RequestCredits(Long.MAX_VALUE);
   }

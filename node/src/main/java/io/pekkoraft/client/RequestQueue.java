@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * timers. Only a fixed number of requests may be unanswered; any more are refused at once.
  * Thread-safe.
  *
- * <p>The actor is signalled once and then takes all waiting requests, so they form batches while it
- * is busy.
+ * <p>The actor is signalled once and then takes all waiting requests, so requests that arrive while
+ * the actor is busy form a batch.
  */
 public final class RequestQueue implements RequestChannel {
   private static final int MAX_DRAWN = 4096;
@@ -115,12 +115,18 @@ public final class RequestQueue implements RequestChannel {
     signal = tellActor;
   }
 
-  /** Sets the listener for requests that failed or may have failed. Any thread may call it. */
+  /**
+   * Sets the listener for requests that failed or may have failed. The listener may run on any
+   * thread.
+   */
   public void setFailureListener(Consumer<Outcome> listener) {
     statistics.reportFailuresTo(listener);
   }
 
-  /** Sets the listener for sampled command latencies, in nanoseconds. Any thread may call it. */
+  /**
+   * Sets the listener for sampled command latencies, in nanoseconds. The listener may run on any
+   * thread.
+   */
   public void setLatencyListener(LongConsumer listener) {
     statistics.reportLatenciesTo(listener);
   }
@@ -172,7 +178,8 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /**
-   * @param onlyInTerm {@link ClientRequest#onlyInTerm}
+   * @param onlyInTerm the only term in which the command may be appended, or 0 for any term; see
+   *     {@link ClientRequest#onlyInTerm}
    */
   public CompletionStage<Outcome> submit(byte[] command, Duration timeout, long onlyInTerm) {
     return submitCommand(LogEntry.Kind.COMMAND, command, onlyInTerm, timeout, ANY_EPOCH);
@@ -349,8 +356,8 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /**
-   * Returns the time until {@link #expire} may have something to do, which is 0 if that is now, and
-   * {@link Long#MAX_VALUE} for an idle queue.
+   * Returns the time until {@link #expire} may have work to do. The result is 0 if it has work now,
+   * and {@link Long#MAX_VALUE} if the queue is idle.
    */
   public long nanosUntilExpiry() {
     if (draining != null && !drained.isDone()) {
@@ -378,10 +385,10 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /**
-   * Admits no more requests; those that were admitted go on.
+   * Refuses new requests, but lets the pending ones finish.
    *
    * @param refusal the answer to later requests
-   * @return completed by {@link #expire} once all requests are answered
+   * @return a future that {@link #expire} completes once all requests are answered
    */
   public CompletableFuture<Done> drain(Outcome refusal) {
     draining = refusal;
@@ -407,7 +414,9 @@ public final class RequestQueue implements RequestChannel {
     return closed != null || draining != null;
   }
 
-  /** How many requests may be unanswered if no other member of the process has any. */
+  /**
+   * The limit on unanswered requests when no other member of the process has unanswered requests.
+   */
   public int capacity() {
     return slots.capacity();
   }
@@ -429,7 +438,7 @@ public final class RequestQueue implements RequestChannel {
     return List.copyOf(all);
   }
 
-  /** Whether the actor has not drawn the request yet. */
+  /** Whether the request is still waiting for the actor to {@link #draw} it. */
   public boolean isWaiting(ClientRequest request) {
     return waiting.contains(request);
   }

@@ -46,8 +46,9 @@ public final class Json {
   private Json() {}
 
   /**
-   * Writes a value on one line, with the names of each object in alphabetical order. A record
-   * becomes an object of its components, and an enum constant its name in lower case.
+   * Writes a value on one line, with the fields of each object in alphabetical order. A record
+   * becomes an object with one field per component, and an enum constant becomes its name in lower
+   * case.
    */
   public static String render(@Nullable Object value) {
     StringWriter text = new StringWriter();
@@ -96,8 +97,8 @@ public final class Json {
   }
 
   /**
-   * Reads exactly one value. A whole number becomes a {@code Long} if it fits one, and any other
-   * number a {@code Double}. The caller limits the length of the text.
+   * Reads exactly one value. A whole number becomes a {@code Long} if it is within range, and any
+   * other number becomes a {@code Double}. The caller limits the length of the text.
    *
    * @throws IllegalArgumentException if the text is not JSON, or is nested too deeply
    */

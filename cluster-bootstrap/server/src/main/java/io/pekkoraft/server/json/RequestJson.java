@@ -22,8 +22,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a JSON object that a client has sent. Its depth, the number of its values and the length of
- * each string are checked while it is read, so that a small body cannot take much memory.
+ * Reads a JSON object that a client has sent. The nesting depth, the number of values and the
+ * length of each string are checked during parsing, so that a small body cannot take much memory.
  */
 public final class RequestJson {
   /** Enough for the largest value, 1 MiB, in Base64. */
@@ -33,8 +33,8 @@ public final class RequestJson {
   private static final int MAX_NUMBER_LENGTH = 64;
 
   /**
-   * Shorter input is decoded in one step, because a {@code Reader} would allocate a buffer of this
-   * size.
+   * Input of at least this size is streamed through a {@code Reader}. Shorter input is decoded in
+   * one step, because the {@code Reader} would allocate a buffer of this size anyway.
    */
   private static final int STREAMED_FROM_BYTES = 8192;
 
@@ -94,7 +94,9 @@ public final class RequestJson {
     return object;
   }
 
-  /** As {@link #object}, for a part of a body. Returns null if that is only white space. */
+  /**
+   * Like {@link #object}, but reads a part of a body. Returns null if the part is only white space.
+   */
   public static @Nullable Map<String, @Nullable Object> objectOrBlank(
       ByteString text, int maxValues) {
     boolean hasMark = text.take(BYTE_ORDER_MARK.size()).equals(BYTE_ORDER_MARK);

@@ -17,7 +17,7 @@ final class AbandonableCapture implements CapturedState {
 
   /**
    * Aborts the snapshot, and returns when the captured state has been released. If {@link #writeTo}
-   * is running, this blocks until its next write fails.
+   * is running, its next write fails, and this method blocks until then.
    */
   void abandon() {
     isAbandoned = true;

@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 
 /**
  * A query with a limit on the size of its answer. If the answer is larger, the state machine only
- * reports the size, so that the reader can reserve memory before anything is copied. A member
- * answers its own queries, so these bytes never leave the process.
+ * reports the size, so that the caller can reserve memory before anything is copied. The local
+ * member answers the query, so this encoding never leaves the process.
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record BoundedQuery(byte[] query, int maxBytes) {
   private static final byte MAGIC = 'B';
   private static final int HEADER_BYTES = 1 + Integer.BYTES;

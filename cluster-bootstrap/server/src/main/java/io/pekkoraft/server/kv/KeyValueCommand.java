@@ -37,7 +37,7 @@ public sealed interface KeyValueCommand {
   }
 
   /** Sets a key's value. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Put(String key, byte[] value) implements Write {}
 
   /** Reads a key's value. As a command it is ordered by the log, and is therefore linearizable. */
@@ -98,7 +98,7 @@ public sealed interface KeyValueCommand {
       throw new IllegalArgumentException(
           "a key-value command of version "
               + version
-              + "; this one reads only version "
+              + "; this build reads only version "
               + Codec.VERSION);
     }
     byte operation = bytes.get();

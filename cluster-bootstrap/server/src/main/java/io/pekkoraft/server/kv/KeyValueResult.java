@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A result of {@link KeyValueStore}. It is encoded as a version byte (1), a status byte (0 absent,
- * 1 present), and the value of a get.
+ * 1 present), and, for a get command, the value.
  *
  * @param present whether the key had a value before the command
- * @param value the value that a get has found
+ * @param value the value that a get command found
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record KeyValueResult(boolean present, byte @Nullable [] value) {
   private static final byte VERSION = 1;
   private static final int HEADER_BYTES = 2;
@@ -26,7 +26,7 @@ public record KeyValueResult(boolean present, byte @Nullable [] value) {
   }
 
   /**
-   * @throws IllegalArgumentException if it is not a result of this version
+   * @throws IllegalArgumentException if the bytes are not a result in version 1 of the encoding
    */
   public static KeyValueResult fromBytes(byte[] bytes) {
     if (bytes.length < HEADER_BYTES || bytes[0] != VERSION || bytes[1] < 0 || bytes[1] > 1) {

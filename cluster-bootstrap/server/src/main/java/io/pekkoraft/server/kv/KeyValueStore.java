@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * read by any thread while commands are applied.
  *
  * <p>Version 1 of the snapshot format is: version (1 byte), index of the last applied command (8
- * bytes), count (4 bytes), then for each key its length (2 bytes), UTF-8, the value's length (4
- * bytes) and the value; integers are big-endian.
+ * bytes), count (4 bytes), then for each key its length (2 bytes), the key in UTF-8, the value's
+ * length (4 bytes) and the value; integers are big-endian.
  */
 public final class KeyValueStore implements StateMachine {
   private static final byte SNAPSHOT_VERSION = 1;
@@ -78,7 +78,7 @@ public final class KeyValueStore implements StateMachine {
       return map.weight();
     }
 
-    /** Returns the memory of old values that a snapshot in progress still needs. */
+    /** Returns the memory use of the old values that a snapshot in progress still needs. */
     public long keptBytes() {
       return map.keptWeight();
     }

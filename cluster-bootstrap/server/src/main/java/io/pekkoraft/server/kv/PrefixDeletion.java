@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * that it is applied quickly. Its result says whether such keys remain. Needs version 3 of {@link
  * ServerState}.
  *
- * @param ofMaps whether the keys are those of the structures, and not those of {@code /kv}
+ * @param ofMaps true to delete keys of the maps, and false to delete keys under {@code /kv}
  * @param prefix may be empty; for a map it begins with the map's name and a slash
  */
 public record PrefixDeletion(boolean ofMaps, String prefix) {

@@ -59,8 +59,9 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Returns the heap use of keys, values and locks. During a restore, the result is at least the
-   * previous size, so that a full node keeps refusing writes. Thread-safe.
+   * Returns the heap use of keys, values and locks. While a snapshot is being restored, the result
+   * is at least the size before the restore, so that a full node keeps refusing writes.
+   * Thread-safe.
    */
   public long bytes() {
     return Math.max(replacedBytes, store.view().bytes() + structures.usage().heapBytes());

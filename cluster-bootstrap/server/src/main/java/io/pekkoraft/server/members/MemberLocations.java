@@ -7,10 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP addresses and transports of the members, which the group's configuration does not hold.
+ * Provides the members' HTTP addresses and transports. The group's configuration does not contain
+ * this information.
  */
 public interface MemberLocations {
-  /** The field that marks a witness. */
+  /** The name of the JSON field that marks a witness. */
   String WITNESS = "witness";
 
   /** Returns a member's HTTP address as {@code host:port}; null if it is unknown. */

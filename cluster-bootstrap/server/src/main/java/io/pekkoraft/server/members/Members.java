@@ -242,7 +242,10 @@ public final class Members {
 
   // --- leadership
 
-  /** Hands the leadership over, to the best-prepared member if {@code to} is empty. */
+  /**
+   * Transfers the leadership to the member {@code to}, or to the most up-to-date voter if {@code
+   * to} is empty.
+   */
   public CompletionStage<MembersResponse> transfer(String to) {
     NodeId target;
     try {

@@ -3,7 +3,10 @@ package io.pekkoraft.server.members;
 import io.pekkoraft.api.Explanation;
 import java.util.List;
 
-/** A member's {@link Explanation} in words. The components are the fields of {@code GET /why}. */
+/**
+ * A member's {@link Explanation} as readable text. The components are the fields of the response to
+ * {@code GET /why}.
+ */
 public record Why(
     String node,
     String summary,

@@ -1,6 +1,6 @@
 /**
- * Shows and changes the members of a group for people and scripts, independently of the transport.
- * Start with {@link io.pekkoraft.server.members.Members}.
+ * Lets operators and scripts list and change the members of a group. The code does not depend on
+ * how their requests arrive. Start with {@link io.pekkoraft.server.members.Members}.
  */
 @InternalApi
 @NullMarked

@@ -20,8 +20,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class RequestCheck {
   /**
-   * The headers that a write must not have. Values have no modification date, and are written only
-   * as a whole.
+   * The headers that a write must not have, because stored values have no modification date and are
+   * written only as a whole.
    */
   private static final List<String> NOT_ON_WRITES =
       List.of("Content-Range", "Range", "If-Range", "If-Modified-Since", "If-Unmodified-Since");
@@ -101,7 +101,7 @@ public final class RequestCheck {
     return Optional.empty();
   }
 
-  /** Adds a header to the response that lists the parameters that the route ignored. */
+  /** Returns the response with a header that names any parameters the route ignored. */
   public static HttpResponse namingIgnored(HttpResponse answer, Route route, RequestTarget target) {
     String ignored =
         target.parameterNames().stream()

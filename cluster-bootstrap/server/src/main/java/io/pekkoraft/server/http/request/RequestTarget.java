@@ -12,9 +12,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of a request, exactly as it was sent. Pekko's {@code Uri} removes the segments {@code .}
- * and {@code ..}, even if they are percent-encoded; but a key may contain them, and would become
- * another key.
+ * The path and query of a request, without normalization. Pekko's {@code Uri} removes the segments
+ * {@code .} and {@code ..}, even if they are percent-encoded. A key may contain such segments, and
+ * removing them would turn it into a different key.
  *
  * @param path the percent-decoded path; a plus sign is not decoded as a space
  * @param query the raw query string; null if there is none
@@ -32,7 +32,7 @@ public record RequestTarget(String path, @Nullable String query) {
     String path = end < 0 ? target : target.substring(0, end);
     String query = end < 0 ? null : target.substring(end + 1);
     if (query != null) {
-      var unused = decoded(query); // Pekko would replace bytes that are not UTF-8
+      var unused = decoded(query); // rejects invalid UTF-8, which Pekko would replace
     }
     return new RequestTarget(decoded(withoutHost(path)), query);
   }

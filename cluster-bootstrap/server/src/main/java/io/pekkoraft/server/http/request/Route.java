@@ -15,8 +15,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * the route supports. {@link RequestCheck} refuses a request that has any other part.
  *
  * @param path may end with {@code *} or {@code *}{@code /*}; a star stands for any text
- * @param parameters the names that its query may have
- * @param hint added to the message that refuses a parameter or an {@code Idempotency-Key}
+ * @param parameters the query parameters that the route accepts
+ * @param hint advice that is appended to the error message when a parameter or an {@code
+ *     Idempotency-Key} is refused
  */
 public record Route(
     Access access,
@@ -30,7 +31,9 @@ public record Route(
   /** Parts of a request that not every route acts on. */
   public enum Part {
     BODY,
-    /** {@code If-Match} and {@code If-None-Match} on a write. Every read evaluates them. */
+    /**
+     * {@code If-Match} and {@code If-None-Match} on a write. Reads always evaluate these headers.
+     */
     CONDITIONS,
     IDEMPOTENCY_KEY,
     /**
@@ -65,7 +68,10 @@ public record Route(
     return new Route(Access.READ, HttpMethods.GET, path, handler, List.of(), Set.of(), "");
   }
 
-  /** Creates a write route, whose handler must propose through {@link Call#once}. */
+  /**
+   * Creates a write route. Its handler must propose commands through {@link Call#once}, so that the
+   * request's idempotency key takes effect.
+   */
   public static Route write(HttpMethod method, String path, Handler handler) {
     return new Route(
         Access.WRITE, method, path, handler, List.of(), Set.of(Part.IDEMPOTENCY_KEY), "");

@@ -11,8 +11,8 @@ import io.pekkoraft.structures.Structures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node behind the HTTP server. The server answers requests before the node has started. Safe to
- * use from any thread.
+ * The node behind the HTTP server. The server begins to answer requests before the node has
+ * started. Safe to use from any thread.
  */
 public interface ServedNode extends MemberLocations {
 
@@ -21,7 +21,10 @@ public interface ServedNode extends MemberLocations {
   /** Returns the local member, or null until the group has formed. */
   @Nullable RaftGroup group();
 
-  /** Returns a message that explains why {@link #group} is null; otherwise empty. */
+  /**
+   * Returns a message that explains why {@link #group} is null, or an empty string if it is not
+   * null.
+   */
   String whyNotStarted();
 
   /** Returns the local copy of the keys under {@code /kv}. */

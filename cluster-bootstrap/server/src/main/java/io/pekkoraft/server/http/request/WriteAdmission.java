@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 
 /**
  * Decides whether a write may be proposed. A full store refuses only writes that would enlarge it.
- * The receiving node decides before the write reaches the log, because the state machine must give
- * the same results on members with different heap sizes.
+ * The node that receives the write decides before proposing it. The state machine cannot decide,
+ * because the limit depends on a node's heap size, and all members must compute the same results.
  */
 public final class WriteAdmission {
   /**
-   * How far a write may exceed the limit of a store that is not yet full. It lets one value of the
-   * largest size fit.
+   * How far a write may exceed the limit of a store that is not yet full. The margin is enough for
+   * one value of the maximum size.
    */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
@@ -55,9 +55,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Returns whether there is room for a write's idempotency key. A retry needs no room. The table
-   * counts as full a little below its limit, and the rest is reserved for deletions and lock
-   * releases.
+   * Returns whether there is room for a write's idempotency key. A retry needs no room, because its
+   * key is already stored. The table of keys counts as full a little below its limit, and the
+   * remaining space is reserved for deletions and lock releases.
    */
   public static boolean admitsKey(NodeLimits limits, IdempotencyKey once, boolean onlyFrees) {
     if (!once.isGiven() || limits.state().knowsKey(once.text())) {
@@ -97,7 +97,10 @@ public final class WriteAdmission {
     return proposal.get();
   }
 
-  /** Counts a refusal by the state machine, which enforces the fixed limits on maps and locks. */
+  /**
+   * Increments the resource's count of refusals if the state machine refused the command for lack
+   * of room. The state machine itself enforces the fixed limits on maps and locks.
+   */
   private static Outcome counted(NodeLimits limits, Resource resource, Outcome outcome) {
     if (limits.usage(resource).isFull()
         && outcome instanceof Outcome.Committed committed

@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 public final class AnswerChunks implements Iterator<ByteString> {
   private static final int PIECE_LENGTH = 8 << 10;
 
-  /** A multiple of three, so that slices in Base64 can be joined. */
+  /** A multiple of three, so that slices can be Base64-encoded separately and then concatenated. */
   private static final int SLICE_BYTES = 3 << 10;
 
   private Iterator<Supplier<String>> parts;

@@ -107,7 +107,7 @@ public final class Problem {
   }
 
   /**
-   * Returns the response for a request that is rejected at the HTTP level, such as by Pekko's
+   * Returns the response for a request that is rejected at the HTTP level, for example by Pekko's
    * parser.
    */
   public static HttpResponse unreadable(StatusCode status, String detail) {
@@ -156,9 +156,9 @@ public final class Problem {
 
   /**
    * Returns the response for a proposal that was not committed. A reused idempotency key gives 409,
-   * and not the 422 of the IETF draft, because clients of 0.2.0 rely on that.
+   * and not the 422 of the IETF draft, because clients of version 0.2.0 rely on 409.
    *
-   * @throws IllegalArgumentException if it was committed
+   * @throws IllegalArgumentException if the proposal was committed
    */
   public static HttpResponse of(Outcome outcome) {
     if (outcome instanceof Outcome.NoLeader none) {
@@ -211,7 +211,8 @@ public final class Problem {
   }
 
   /**
-   * Returns the response for a batch that did not fully succeed. Keys in neither list were written.
+   * Returns the response for a batch that did not fully succeed. Every key that is absent from both
+   * {@code notWritten} and {@code unknown} was written.
    */
   public static HttpResponse ofMany(
       Outcome first, int written, List<String> notWritten, List<String> unknown) {

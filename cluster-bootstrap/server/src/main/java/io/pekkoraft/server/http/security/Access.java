@@ -2,10 +2,15 @@ package io.pekkoraft.server.http.security;
 
 /** The access level of a route, which {@link HttpProtection} enforces. */
 public enum Access {
-  /** Tells whether the node is healthy. Open to everybody, because probes cannot send a token. */
+  /**
+   * The route reports the node's health. It needs no credentials, because health probes cannot send
+   * a token.
+   */
   PROBE,
   READ,
   WRITE,
-  /** Changes the group itself, or is too expensive or too sensitive for ordinary clients. */
+  /**
+   * The route changes the group itself, or is too expensive or too sensitive for ordinary clients.
+   */
   ADMINISTER
 }

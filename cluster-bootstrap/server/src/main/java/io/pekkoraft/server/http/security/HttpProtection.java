@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Authenticates and authorizes HTTP requests.
  *
  * <p>If a token or client certificate authorities are configured, writes and administration need
- * those credentials, and optionally reads do too. This includes requests from loopback, because a
- * local proxy cannot reliably be told from a local user.
+ * those credentials, and optionally reads do too. Even requests from a loopback address need them,
+ * because the node cannot reliably distinguish a local proxy from a local user.
  *
- * <p>Otherwise everybody may read and write, except cross-origin web pages, and only users of the
- * node's own machine may administer: see {@link RequestOrigin}. Probes are always open.
+ * <p>If no credentials are configured, any client may read, and any client except a cross-origin
+ * web page may write. Only users of the node's own machine may then administer it: see {@link
+ * RequestOrigin}. Health probes never need credentials.
  */
 public final class HttpProtection {
   private static final String BEARER = "Bearer ";
@@ -54,18 +55,22 @@ public final class HttpProtection {
     this.sender = sender;
   }
 
-  /** Returns a protection without credentials, so every program that reaches the port may write. */
+  /**
+   * Returns an instance that requires no credentials, so every program that reaches the port may
+   * write.
+   */
   public static HttpProtection none() {
     return of(null, null, null, null);
   }
 
   /**
-   * Creates a protection from files, which are reloaded when they change.
+   * Creates an instance from files, which are reloaded when they change.
    *
    * @param tokenFile a file that contains only the token; null for none
    * @param certificate the node's certificate chain, as PEM; null for none
    * @param key its private key, as PEM
-   * @param clientAuthorities certificates of authorities, as PEM; null for none
+   * @param clientAuthorities the authorities whose client certificates are accepted, as PEM; null
+   *     for none
    * @throws IllegalArgumentException if a file cannot be used; the message says why
    */
   public static HttpProtection of(
@@ -230,7 +235,8 @@ public final class HttpProtection {
             "this node requires its token: use curl -H 'Authorization: Bearer TOKEN', or"
                 + " PEKKO_RAFT_HTTP_TOKEN_FILE for bin/raft"
                 + (asksClients ? ", or a client certificate" : ""));
-    // With this challenge a browser asks for the token as a password, to show the status page.
+    // The Basic challenge makes a browser prompt for a password. A user who enters the token there
+    // can see the status page.
     return access == Access.READ
         ? refusal.addHeader(RawHeader.create("WWW-Authenticate", "Basic realm=\"pekko-raft\""))
         : refusal;

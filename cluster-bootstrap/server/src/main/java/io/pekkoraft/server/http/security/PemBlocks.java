@@ -21,9 +21,10 @@ import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
 import org.apache.pekko.pki.pem.PEMDecoder;
 
 /**
- * Finds certificates and private keys in a PEM file (RFC 7468). Line ends and indentation do not
- * matter, and other text and blocks are skipped, so one file may hold both certificates and a key.
- * Each method throws an {@code IllegalArgumentException} that names the file if it is unusable.
+ * Finds certificates and private keys in a PEM file (RFC 7468). Line endings and indentation do not
+ * matter. Each method skips any text and blocks that it is not looking for, so one file may hold
+ * both certificates and a key. If a file is unusable, the methods throw an {@code
+ * IllegalArgumentException} that names it.
  */
 final class PemBlocks {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");

@@ -43,8 +43,8 @@ public final class PemFiles {
    * @param certificate the certificate chain to present; null for none
    * @param key the certificate's private key
    * @param authorities the trusted certificate authorities; null for the JDK's defaults
-   * @throws IllegalArgumentException if a file cannot be used; the message names the file and does
-   *     not quote it
+   * @throws IllegalArgumentException if a file cannot be used; the message names the file but does
+   *     not quote its content
    */
   public static Supplier<SSLContext> context(
       @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
@@ -119,8 +119,8 @@ public final class PemFiles {
   }
 
   /**
-   * Returns whether the keys match. A key store accepts a mismatched pair, and then every handshake
-   * fails.
+   * Returns whether the private key and the public key form a pair. A key store would accept a
+   * mismatched pair, and every handshake would then fail.
    */
   private static boolean isPair(PrivateKey key, PublicKey certified)
       throws GeneralSecurityException {

@@ -14,10 +14,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /**
- * Determines where a request comes from. A loopback address does not prove a local user, because a
- * reverse proxy or a browser on the same machine can send requests on behalf of others.
+ * Determines where a request comes from. A loopback address does not prove that the sender is a
+ * local user, because a reverse proxy or a browser on the same machine can send requests on behalf
+ * of others.
  *
- * @param ownHosts names of this machine beside {@code localhost} and the loopback addresses
+ * @param ownHosts names of this machine in addition to {@code localhost} and the loopback addresses
  * @param allowedOrigins web pages that may write, as {@code https://host:port}
  */
 record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
@@ -59,7 +60,8 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
       }
     }
     if (request.protocol().equals(HttpProtocols.HTTP_1_0)) {
-      // Catches nginx: by default it adds no header and rewrites Host, but it uses HTTP/1.0.
+      // By default nginx adds no forwarding header and rewrites Host, so only its use of HTTP/1.0
+      // reveals it as a proxy.
       return Optional.of("the request uses HTTP/1.0, as proxies do");
     }
     return isOwn(host(request))
@@ -68,8 +70,9 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
   }
 
   /**
-   * Returns whether the request comes from a web page that may not write. Comparing the origin with
-   * the {@code Host} header is not enough, because DNS rebinding can point any name at this node.
+   * Returns whether the request comes from a web page that is not allowed to write. Comparing the
+   * origin with the {@code Host} header is not enough, because DNS rebinding can point any name at
+   * this node.
    */
   boolean isForeignPage(HttpRequest request) {
     String origin = lower(request.getHeader("Origin").map(HttpHeader::value).orElse(""));

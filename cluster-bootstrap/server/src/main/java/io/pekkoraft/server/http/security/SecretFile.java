@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * The text of a token or PEM file. Errors name the file and never quote its content.
  *
- * @param text without byte order marks
+ * @param text the file's content, without byte order marks
  */
 public record SecretFile(Path path, String text) {
   private static final int MAX_BYTES = 4 << 20;
@@ -53,13 +53,13 @@ public record SecretFile(Path path, String text) {
     if (isUtf16(bytes)) {
       throw unusable(path, "is saved as UTF-16; save it as UTF-8");
     }
-    // Concatenated files have byte order marks in the middle too.
+    // A file made by concatenating other files can also have byte order marks in the middle.
     return new SecretFile(path, new String(bytes, UTF_8).replace("\ufeff", ""));
   }
 
   /**
    * Returns whether the path may be a secret that was given in place of a file name. Any text can
-   * be a token, so this is true unless the text looks like a path.
+   * be a token, so the method returns true unless the text looks like a path.
    */
   private static boolean mayBeSecret(Path path) {
     Path parent = path.getParent();

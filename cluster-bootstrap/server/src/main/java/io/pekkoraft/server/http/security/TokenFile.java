@@ -7,10 +7,10 @@ public final class TokenFile {
   private TokenFile() {}
 
   /**
-   * Returns the token. A byte order mark and white space around it are not part of it.
+   * Returns the token. Byte order marks and surrounding white space are removed.
    *
-   * @throws IllegalArgumentException if the file cannot be used; the message names the file and
-   *     does not quote it
+   * @throws IllegalArgumentException if the file cannot be used; the message names the file but
+   *     does not quote its content
    */
   public static String read(Path file) {
     return token(SecretFile.read(file));

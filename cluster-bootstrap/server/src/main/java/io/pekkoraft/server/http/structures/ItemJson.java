@@ -30,7 +30,7 @@ public final class ItemJson {
   /**
    * Renders one entry. A binary value is encoded in Base64, and a deleted key has the value null.
    *
-   * @param prefix is left out of the key
+   * @param prefix the part of the stored key that is omitted from the output
    * @param more further fields. Their names must sort between "base64" and "value", so that the
    *     object's fields stay in alphabetical order
    */

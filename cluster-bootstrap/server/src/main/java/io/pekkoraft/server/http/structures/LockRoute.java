@@ -66,7 +66,8 @@ final class LockRoute {
     if (timeToLive.isZero()) {
       throw new IllegalArgumentException("a lock needs a time to live, such as ?ttl=30s");
     }
-    // A quarter of the timeout is reserved for the response.
+    // Waiting for the lock may take at most three quarters of the timeout, which leaves time to
+    // respond.
     Duration most = timeout.multipliedBy(3).dividedBy(4);
     Duration wait = Collections.min(List.of(asked.duration("wait"), most));
     Duration inQueue = Collections.max(List.of(asked.duration("queue"), wait));
@@ -106,8 +107,9 @@ final class LockRoute {
           "a release with ?token= takes no Idempotency-Key until all members are upgraded; omit"
               + " the header, since the release is safe to repeat");
     }
-    // An older member cannot release by token. Checking the token first is not atomic, but it
-    // catches a request that was delayed on its way to this node.
+    // A member that runs an older version cannot release by token, so this node checks the token
+    // and then releases the lock. The two steps are not atomic, but the check still catches a
+    // request that was delayed on its way to this node.
     Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
     return waiting.await(
         () ->
@@ -173,10 +175,10 @@ final class LockRoute {
     }
 
     /**
-     * Builds the final response. With an idempotency key, the grant may be a stored answer to an
-     * earlier attempt. The client measures the time to live from this attempt, so the grant is
-     * renewed first. If the grant has already ended, the request is rejected. Otherwise the client
-     * would believe that it holds the lock.
+     * Builds the final response. If the request has an idempotency key, the grant may be the stored
+     * answer to an earlier attempt. The client measures the time to live from its current attempt,
+     * so the grant is renewed first. If the grant has already ended, the request is rejected, so
+     * that the client does not wrongly believe that it holds the lock.
      */
     private CompletionStage<HttpResponse> decided(Answer answer) {
       if (answer.status() != Status.HELD || !asked.once().isGiven()) {

@@ -81,7 +81,10 @@ final class StructureCalls {
             executor);
   }
 
-  /** Proposes the command if there is room for it. A retry needs no room. */
+  /**
+   * Proposes the command if the store has room for it. A retry of an answered request needs no
+   * room.
+   */
   CompletionStage<CallResult> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
     if (WriteAdmission.onlyFrees(command)) {
@@ -101,8 +104,9 @@ final class StructureCalls {
 
   /**
    * Acquires or renews a lock. An owner must not lose its lock because other clients fill the
-   * store. So a request that would be refused or delayed is first tried as a renewal, which needs
-   * neither room nor a catch-up check.
+   * store. So a request that would be refused for lack of room, or delayed by the {@link
+   * CatchUpCheck}, is first tried as a renewal. A renewal needs no room, and does not wait for this
+   * node to catch up.
    */
   private CompletionStage<CallResult> acquire(
       StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {

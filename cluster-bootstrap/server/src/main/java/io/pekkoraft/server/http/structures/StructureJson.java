@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class StructureJson {
   private static final byte[] NO_BYTES = {};
 
-  /** An update has up to 1,000 conditions and 1,000 changes, each with a few values. */
+  /**
+   * The limit on JSON values in a body. An update has up to 1,000 conditions and 1,000 changes, and
+   * each of them takes a few JSON values.
+   */
   private static final int MAX_VALUES = 10_000;
 
   private StructureJson() {}
@@ -68,7 +71,7 @@ public final class StructureJson {
     for (Object one : list(json, name)) {
       if (!(one instanceof Map<?, ?> object) || !keys.containsAll(object.keySet())) {
         throw new IllegalArgumentException(
-            "\"" + name + "\" must be a list of objects with no other fields than " + keys);
+            "\"" + name + "\" must be a list of objects with no fields other than " + keys);
       }
       objects.add(object);
     }

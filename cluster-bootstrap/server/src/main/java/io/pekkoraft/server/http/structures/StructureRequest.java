@@ -19,8 +19,8 @@ record StructureRequest(
   }
 
   /**
-   * Returns whether the parameter is present, even with an empty value, such as from an unset
-   * script variable.
+   * Returns whether the parameter is present. It counts as present even if its value is empty, as
+   * happens when a script uses an unset variable.
    */
   boolean has(String name) {
     return request.getUri().query().get(name).isPresent();

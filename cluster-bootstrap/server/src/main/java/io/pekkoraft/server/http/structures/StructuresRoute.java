@@ -17,8 +17,8 @@ import org.apache.pekko.util.ByteString;
  * The HTTP equivalent of {@code RaftStructures}:
  *
  * <ul>
- *   <li>{@code GET}, {@code PUT}, {@code DELETE /map/MAP/KEY}: a key; {@code ?if=REVISION} (0: if
- *       it is absent), {@code ?ttl=30s}
+ *   <li>{@code GET}, {@code PUT}, {@code DELETE /map/MAP/KEY}: one key; {@code ?if=REVISION} (0
+ *       requires the key to be absent), {@code ?ttl=30s}
  *   <li>{@code GET /map/MAP}: a page of keys; {@code ?prefix=}, {@code ?after=KEY}
  *   <li>{@code POST /map/MAP}: an atomic update of several keys
  *   <li>{@code GET /watch/MAP}: a stream of changes, one per line; {@code ?prefix=}, {@code

@@ -28,13 +28,13 @@ final class TokenFloor {
     return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
   }
 
-  /** Completes with a refusal if the floor could not be raised. */
+  /** Raises the token counter, and completes with an error response if that fails. */
   CompletionStage<Optional<HttpResponse>> raise(RaftGroup group, Duration timeout) {
     long epoch = group.epoch();
     if (epoch != 0 && epoch == raisedInEpoch) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    // If another node holds the dummy lock, that node has already raised the floor.
+    // If another node holds the dummy lock, that node has already raised the counter.
     Command acquire = new Command.Acquire(NAME, NAME, 1, 1, 0, nowMicros());
     return group
         .propose(Layout.command(acquire), timeout)

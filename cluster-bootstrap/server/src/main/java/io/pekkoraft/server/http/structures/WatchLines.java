@@ -44,7 +44,7 @@ final class WatchLines {
   }
 
   /**
-   * Returns the lines after the cursor. Further changes are read only when the client has consumed
+   * Returns the lines after the cursor. No further changes are read until the client has consumed
    * the previous ones.
    */
   Source<ByteString, NotUsed> from(LineCursor cursor) {

@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Starts a watch of a map, unless this node is stale or the requested changes are no longer
+ * Starts a watch of a map, unless this node's state is stale or the requested changes are no longer
  * retained.
  */
 final class WatchRoute {

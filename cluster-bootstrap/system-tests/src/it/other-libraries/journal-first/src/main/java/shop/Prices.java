@@ -4,7 +4,7 @@ import io.r2dbc.spi.ConnectionFactories;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
-/** Asks PostgreSQL through its R2DBC driver, which uses Netty's native transport. */
+/** Queries PostgreSQL through its R2DBC driver, which uses Netty's native transport. */
 final class Prices {
   private Prices() {}
 

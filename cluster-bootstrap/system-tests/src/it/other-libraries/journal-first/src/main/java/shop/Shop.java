@@ -4,7 +4,7 @@ import io.pekkoraft.journal.JournalMigration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Does the steps that its arguments name, prints a line for each, and ends as if it were killed. */
+/** Runs the steps named in the arguments, prints a line for each, and then halts as if the process had been killed. */
 public final class Shop {
   private Shop() {}
 
