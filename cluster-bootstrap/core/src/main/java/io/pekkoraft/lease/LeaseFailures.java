@@ -7,8 +7,8 @@ import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exceptions for a lease operation that cannot be answered with yes or no. Each names the lease
- * and the reason.
+ * Creates the exceptions for a lease that was lost, and for a lease operation whose result is
+ * unknown. Each names the lease and the reason.
  */
 final class LeaseFailures {
   private final LeaseSettings settings;

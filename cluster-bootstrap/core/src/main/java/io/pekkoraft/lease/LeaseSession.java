@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives leases access to the session of their actor system. */
+/** Gives leases access to their actor system's session with the coordination group. */
 final class LeaseSession {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseSession.class);
   private static final String DISPATCHER = "pekko-raft.blocking-dispatcher";
@@ -19,10 +19,10 @@ final class LeaseSession {
   private LeaseSession() {}
 
   /**
-   * Starts the session eagerly, because the Split Brain Resolver acquires its lease only after the
-   * network has failed. The session starts on another thread to avoid a deadlock: the Cluster
-   * creates the resolver's lease during its own start, and the PekkoRaft extension may wait for the
-   * Cluster.
+   * Starts the session at once, and not at the first acquisition, because the Split Brain Resolver
+   * acquires its lease only after the network has failed. The session starts on another thread to
+   * avoid a deadlock: the Cluster creates the resolver's lease during its own start, and the
+   * PekkoRaft extension may wait for the Cluster.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the system is not configured for a group; the
    *     message names the key

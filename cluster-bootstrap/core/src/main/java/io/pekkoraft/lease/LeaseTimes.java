@@ -11,8 +11,9 @@ final class LeaseTimes {
   private static final String OPERATION_TIMEOUT = "lease-operation-timeout";
 
   /**
-   * The minimum time to live, in election timeouts, with which a lease survives a leader failure:
-   * up to two to detect the failure, and one for the election and the renewal.
+   * The minimum time to live, counted in election timeouts. A lease needs this long to survive a
+   * leader failure: up to two timeouts to detect the failure, and one for the election and the
+   * renewal.
    */
   private static final int ELECTION_TIMEOUTS = 3;
 

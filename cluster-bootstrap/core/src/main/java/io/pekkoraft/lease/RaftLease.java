@@ -108,8 +108,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Returns the session, or throws if it failed to start. Operations run only after the start has
-   * finished.
+   * Returns the session, or throws if it failed to start. The lease's operations run only after the
+   * attempt to start the session has ended.
    */
   private Session session() {
     return Objects.requireNonNull(starting.getNow(null), "the session has not started");
@@ -133,8 +133,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Acquires the lease like {@link #acquire(Consumer)}. If the lease is already held, its callback
-   * for a loss stays registered.
+   * Acquires the lease like {@link #acquire(Consumer)}. If the lease is already held, the {@code
+   * leaseLost} callback of the earlier call stays registered.
    */
   @Override
   public CompletionStage<Boolean> acquire() {
@@ -145,9 +145,10 @@ public final class RaftLease extends Lease {
    * Tries to acquire the lease.
    *
    * @param leaseLost called at most once, with the cause, if the lease ends other than by {@link
-   *     #release}. If the lease is already held, this callback replaces the previous one. It is
-   *     called only after the stage has completed with true. It also waits for the stage's own
-   *     callbacks, but for at most a tenth of the time to live
+   *     #release}. If the lease is already held, this callback replaces the previous one. The
+   *     callback is called only after the returned stage has completed with true. The call is also
+   *     delayed until that stage's own callbacks have finished, but by at most a tenth of the time
+   *     to live
    * @return a stage with true if the lease is held, even if it was held before, or with false if it
    *     is certainly not held. The stage fails with a {@link LeaseTimeoutException} if the result
    *     is unknown; a lease that is granted later is then released automatically
@@ -220,7 +221,9 @@ public final class RaftLease extends Lease {
     return request(acquisition);
   }
 
-  /** Takes over the current grant if the lease is already held, and returns whether it was. */
+  /**
+   * If the lease is already held, passes the current grant to the new acquisition and returns true.
+   */
   private synchronized boolean holdAgain(Acquisition acquisition) {
     Acquisition present = held;
     if (present == null || !checkLease()) {
@@ -289,8 +292,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Handles a refusal. If the holder has the same owner name, it is an earlier run of this process
-   * whose lease will expire, so the request is retried.
+   * Handles a refusal. A holder with the same owner name is an earlier run of this process. Its
+   * lease will expire, so the request is retried.
    */
   private CompletionStage<?> refused(Acquisition acquisition, String owner) {
     long pause = Math.min(TimeUnit.MILLISECONDS.toNanos(200), timeoutNanos / 10);
@@ -302,7 +305,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Retries the request, or reports the previous refusal if the deadline passed during the pause.
+   * Retries the request, or reports the previous refusal if the deadline passed while the retry was
+   * waiting.
    */
   private CompletionStage<?> requestAgain(Acquisition acquisition, String owner) {
     long remaining = remaining(acquisition);

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.Duration;
 
 /**
- * Wraps the queue that an actor would have otherwise, and hands out its messages only while the
- * actor may act. Pekko checks timers and watches after it has taken a message from here, so a pause
- * looks like a slow thread to the actor.
+ * Wraps the queue that an actor would otherwise use, and hands out its messages only while the
+ * actor is allowed to run. To the actor, a pause looks like a slow thread: Pekko discards the
+ * messages of cancelled timers and death watches only after it has taken them from this queue.
  *
- * <p>The class implements the marker interfaces of all of Pekko's queue types, so its creator has
- * to check the actor's mailbox requirement against the wrapped queue.
+ * <p>The class implements the marker interfaces of all of Pekko's queue types, so it seems to meet
+ * every mailbox requirement. The code that creates it has to check the actor's requirement against
+ * the wrapped queue.
  */
 public abstract class PausableQueue
     implements MessageQueue,
@@ -46,7 +47,7 @@ public abstract class PausableQueue
     timeouts = new ReceiveTimeouts(owner);
   }
 
-  /** Returns the queue that the actor would have without any wrapper of this class. */
+  /** Returns the underlying queue, without any {@code PausableQueue} that wraps it. */
   public static MessageQueue unwrapped(MessageQueue queue) {
     return queue instanceof PausableQueue wrapper ? unwrapped(wrapper.messages) : queue;
   }

@@ -6,12 +6,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a pause has to end because its waiting messages could fill the heap.
+ * Decides when a pause of actors has to end because the messages that queue up for them could fill
+ * the heap.
  *
  * <p>The size of a message is unknown, so this class watches the heap instead. It remembers the
- * lowest heap usage during the pause, and ends the pause when half of the space that was free then
- * is used up. Usage is measured only after a garbage collection. A pause is therefore not ended by
- * garbage, or by a heap that was already nearly full.
+ * lowest heap usage during the pause, and how much space was free at that point. The pause ends
+ * when half of that space is used up. Usage is measured only after a garbage collection. A pause is
+ * therefore not ended by garbage, or by a heap that was already nearly full.
  *
  * <p>Dropping single messages is not an alternative, because an entity would wait forever for a
  * dropped reply from its journal.

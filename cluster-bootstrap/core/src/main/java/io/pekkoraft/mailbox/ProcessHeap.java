@@ -16,9 +16,11 @@ final class ProcessHeap implements PauseBudget.Heap {
       ManagementFactory.getGarbageCollectorMXBeans().stream()
           .filter(GarbageCollectorMXBean.class::isInstance)
           .map(GarbageCollectorMXBean.class::cast)
-          // ZGC and Shenandoah report the pauses of a cycle separately, and without sizes.
+          // ZGC and Shenandoah have a separate bean for their GC pauses, which reports no memory
+          // sizes.
           .filter(collector -> !collector.getName().endsWith("Pauses"))
-          // The pauses of G1's marking leave the young generation's garbage in place.
+          // This bean reports G1's marking pauses, which do not collect the young generation's
+          // garbage.
           .filter(collector -> !collector.getName().equals("G1 Concurrent GC"))
           .toList();
   private final List<String> pools =

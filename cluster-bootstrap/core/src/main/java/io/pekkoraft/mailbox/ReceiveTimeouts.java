@@ -10,17 +10,22 @@ import org.apache.pekko.dispatch.Envelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a queued receive timeout that a message ahead of it has reset or cancelled.
+ * Recognizes stale {@code ReceiveTimeout} messages in an actor's queue. Such a message is stale if
+ * an earlier message in the queue has reset or cancelled the timeout.
  *
- * <p>Pekko cancels the timer only when it dequeues a message, so during a pause the timeout fires
- * although messages are waiting. A typed actor that cancels the timeout in one of those messages
- * would then receive {@code null}, and fail outside its supervision. A timeout that was reset can
- * be skipped, because Pekko schedules a new one after the message that reset it.
+ * <p>Pekko cancels the timer only when it dequeues a message, so while the actor's mailbox is
+ * paused, the timeout fires although messages are waiting. A typed actor that cancels the timeout
+ * while it handles one of those messages would then receive {@code null}, and fail outside its
+ * supervision. A timeout that was reset can be skipped, because Pekko schedules a new one after the
+ * message that reset it.
  */
 final class ReceiveTimeouts {
   private final ActorRef owner;
 
-  /** The latest timeout, until a message resets it. */
+  /**
+   * The latest timeout message that has arrived, or null once another message has reset the
+   * timeout.
+   */
   private volatile @Nullable Envelope due;
 
   /**

@@ -1,6 +1,7 @@
 /**
- * Pauses an actor in its own mailbox. Singletons and the actors that downing protects share this
- * mechanism, and differ in the lease that they check.
+ * Pauses an actor in its own mailbox. Two kinds of actors are paused in this way. This library's
+ * singletons wait for their own lease, and Pekko's sharded entities and Cluster Singletons wait for
+ * the node lease.
  */
 @InternalApi
 @NullMarked

@@ -74,7 +74,10 @@ final class GroupMeters implements NodeObserver {
   private volatile @Nullable RaftStatus status;
   private volatile boolean asleep;
 
-  /** The reason to record for the next election, unless that is a leadership transfer. */
+  /**
+   * The reason to record for the next election, unless that election is part of a leadership
+   * transfer.
+   */
   private volatile Election next = Election.START;
 
   GroupMeters(MeterRegistry registry, String cluster, String group, String node) {

@@ -76,8 +76,9 @@ public final class RaftMetrics {
   private final Map<String, GroupMeters> groups = new HashMap<>();
 
   /**
-   * The groups that {@link PekkoRaft} has listed since their member last started. A member may
-   * start just before it is listed, and its group must not be mistaken for a deleted one.
+   * The groups that {@link PekkoRaft#group} has returned at least once since their member last
+   * started. Only these groups count as deleted when it no longer returns them, because a member
+   * can start shortly before {@code PekkoRaft} knows its group.
    */
   private final Set<String> hosted = new HashSet<>();
 
@@ -91,8 +92,9 @@ public final class RaftMetrics {
 
   /**
    * Registers meters in {@code registry} for all members that are started in {@code system} from
-   * now on, and for those of the replicated journal and the coordination group, which may run
-   * already. Call this method once, before you start groups of your own.
+   * now on. It also registers meters for the members of the replicated journal and the coordination
+   * group, even if they are already running. Call this method once, before you start groups of your
+   * own.
    */
   public static void bind(ActorSystem<?> system, MeterRegistry registry) {
     RaftMetrics metrics = new RaftMetrics(system, registry);

@@ -39,8 +39,8 @@ record ServiceMeters(SystemService service, MeterRegistry registry, String clust
   }
 
   /**
-   * Micrometer holds the counted object weakly, so it is given the long-lived service, not the
-   * lambda.
+   * Micrometer keeps only a weak reference to a counter's state object. That object is therefore
+   * the long-lived service, and not the {@code count} lambda.
    */
   @Override
   public void counter(

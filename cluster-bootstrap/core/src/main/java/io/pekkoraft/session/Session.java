@@ -10,13 +10,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * This process's session with the leader of the coordination group. It tracks which names the
- * process holds and whether it may act on them now. Singletons and leases are built on it, and most
- * applications should use {@code RaftSingleton} or {@code RaftLease} instead. It is unrelated to
- * {@link io.pekkoraft.api.RaftSession}, which deduplicates commands.
+ * process holds, and whether it may act under them now. A name identifies a singleton or a lease.
+ * Both are built on this interface, and most applications should use {@code RaftSingleton} or
+ * {@code RaftLease} instead. It is unrelated to {@link io.pekkoraft.api.RaftSession}, which
+ * deduplicates commands.
  *
  * <p>Each actor system has one session for as long as it runs. The session is thread-safe, and no
  * method blocks. Callbacks are called one at a time, in the order of the events, so a callback that
- * blocks delays the later ones. It does not delay stages, singletons or the renewal of leases.
+ * blocks delays the later ones. Such a callback does not delay the returned stages, singletons or
+ * the renewal of leases.
  */
 @StableApi
 @DoNotInherit
@@ -60,8 +62,8 @@ public interface Session {
     void assigned(long token);
 
     /**
-     * The name is to move to another process. Stop the instance, and call {@link Session#released}
-     * when it has stopped.
+     * The name is to move to another process. Stop the instance that runs under the name, and call
+     * {@link Session#released} when it has stopped.
      */
     void handOver(long token);
 
@@ -72,7 +74,7 @@ public interface Session {
 
     /**
      * The lease has expired, but the name is still assigned to this process. Pause the instance.
-     * This call is only a hint, and {@link Session#holds} decides.
+     * This call is only a hint: {@link Session#holds} decides whether the instance may act.
      */
     void lapsed(long token);
 

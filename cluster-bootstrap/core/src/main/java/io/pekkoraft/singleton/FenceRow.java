@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
- * The database row with the greatest token of a name.
+ * The database row that stores the greatest fencing token seen for a name.
  *
- * <p>A transaction that has written locks the row just before it commits. So a successor's update
- * of the row either waits for that commit, or makes it fail. A lock from the start of the
- * transaction would let a frozen instance hold up its successor, and a rollback to a savepoint
- * could release it.
+ * <p>If a transaction has written data, it locks the row just before it commits. So a successor's
+ * update of the row either waits for that commit, or makes the commit fail. The row is not locked
+ * at the start of the transaction, because a frozen instance could then block its successor, and a
+ * rollback to a savepoint could release the lock.
  */
 final class FenceRow {
   private static final int MAX_NAME_LENGTH = 255;
@@ -97,7 +97,8 @@ final class FenceRow {
   /**
    * Stores the token, unless the row has a greater one.
    *
-   * @param onRefusal called whenever this or a later check finds that the row lacks the token
+   * @param onRefusal called whenever this or a later check finds that the row does not contain this
+   *     token
    */
   static FenceRow claim(
       DataSource source, String name, long token, Consumer<SQLException> onRefusal)
@@ -178,11 +179,13 @@ final class FenceRow {
    * Throws unless the row has this token. If the transaction has written, the row is locked until
    * the transaction ends. Readers skip the lock, because in PostgreSQL locking a row is a write.
    *
-   * @param hasUpdated whether the application has run an update, which saves asking the database
+   * @param hasUpdated whether the application has run an update. If so, there is usually no need to
+   *     ask the database whether the transaction has written
    */
   void check(Connection connection, boolean hasUpdated) throws SQLException {
-    // On a read-only connection, ask the database before locking. A read-only transaction may not
-    // lock rows, but it may have written if the driver is set to ignore setReadOnly.
+    // On a read-only connection, first ask the database whether the transaction has written. A
+    // read-only transaction is not allowed to lock rows. But if the driver is set to ignore
+    // setReadOnly, the transaction can have written, and then needs the lock.
     if ((hasUpdated && !connection.isReadOnly()) || compare(connection, "")) {
       compare(connection, dialect.lock);
     }

@@ -7,8 +7,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Lets a PostgreSQL or H2 database refuse the transactions of a singleton, a sharded entity or a
- * projection that has been replaced. {@code docs/fenced-database.md} has an example and the limits.
+ * Lets a PostgreSQL or H2 database refuse the transactions of an instance that has been replaced.
+ * The instance can be a singleton, a sharded entity or a projection. {@code
+ * docs/fenced-database.md} has an example and the limits.
  */
 @StableApi
 public final class Fenced {
@@ -40,17 +41,17 @@ public final class Fenced {
   }
 
   /**
-   * Fences the database of an actor that Pekko places, such as a projection in a {@code
+   * Fences the database of an actor whose node is chosen by Pekko, such as a projection in a {@code
    * ShardedDaemonProcess}. At each start the actor gets a token as in {@link #withToken}, and a
    * data source as from {@link #dataSource(DataSource, String, FencingToken)}.
    *
    * <p>The data source records the token before it hands out its first connection, so the actor's
    * start never waits for the database. When the database refuses the token, the actor fails with
-   * an {@link IllegalStateException}. Put a supervisor around the returned behavior, not into the
-   * factory, so that a restart gets a new token.
+   * an {@link IllegalStateException}. Supervise the returned behavior, and not the behavior that
+   * the factory creates, so that a restart gets a new token.
    *
-   * @param name the same for all instances that replace each other, and for no other actor; of 1 to
-   *     255 characters
+   * @param name a name of 1 to 255 characters. All instances that replace each other must use the
+   *     same name, and no other actor may use it
    * @param factory creates the actor's behavior from the fenced data source
    */
   public static <T> Behavior<T> withDataSource(

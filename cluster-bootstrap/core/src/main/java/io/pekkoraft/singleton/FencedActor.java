@@ -23,15 +23,18 @@ import org.apache.pekko.japi.function.Function2;
  * a greater token than its successor, for these reasons:
  *
  * <ul>
- *   <li>An instance asks once it has started, and gets a token above all that existed by then.
- *   <li>It accepts the token only while it is alive and its node may run handlers.
+ *   <li>An instance asks for a token after it has started. The token that it gets is greater than
+ *       every token that existed when it asked.
+ *   <li>It accepts the token only while it is alive and its node holds the node lease.
  *   <li>Pekko starts a successor only when the instance has stopped or its node is expelled, and an
- *       expelled node may run no handler. So the successor asks after the token was drawn.
+ *       expelled node has no lease. So the successor asks only after the old instance has got its
+ *       token.
  * </ul>
  *
- * <p>Without node leases, or with a clock that is behind after a restore, the database can still
- * refuse the current instance. The instance then fails, and gets a greater token at its next start.
- * A running instance never changes its token, because the data that it has read may be stale.
+ * <p>The database can still refuse the current instance's token in two cases: if node leases are
+ * not in use, or if the clock from which tokens are derived is behind after the group was restored.
+ * The instance then fails, and gets a greater token at its next start. A running instance never
+ * changes its token, because the data that it has read may be stale.
  */
 final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);

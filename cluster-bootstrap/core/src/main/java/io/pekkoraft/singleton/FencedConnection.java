@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a {@link FenceRow} before each commit of a connection. The statements, result sets, arrays
- * and metadata of the connection are proxies too, because each of them leads back to the
- * connection.
+ * and metadata of the connection are proxies too, because the application could otherwise reach the
+ * unfenced connection through them.
  */
 final class FencedConnection {
   private static final List<Class<?>> WRAPPED =
@@ -45,8 +45,8 @@ final class FencedConnection {
   private boolean hasUpdated;
 
   /**
-   * Whether a Blob or Clob was handed out. It can begin a transaction and write, without this class
-   * seeing the call.
+   * Whether a Blob or Clob was handed out. Such an object can begin a transaction and write data
+   * without this class seeing the call.
    */
   private volatile boolean gaveLargeObject;
 
@@ -86,7 +86,7 @@ final class FencedConnection {
         connection.rollback();
       } catch (SQLException broken) {
         failure.addSuppressed(broken);
-        connection.close(); // a return to auto-commit would commit the work
+        connection.close(); // restoring auto-commit would commit the work
       }
       throw failure;
     } finally {
@@ -135,13 +135,13 @@ final class FencedConnection {
         }
         case "rollback" -> {
           call.run();
-          inTransaction &= arguments.length > 0; // a savepoint leaves the transaction open
+          inTransaction &= arguments.length > 0; // only a full rollback ends the transaction
           hasUpdated &= inTransaction;
           return null;
         }
         case "close" -> {
           try (connection) {
-            connection.rollback(); // some pools commit when a connection returns
+            connection.rollback(); // some pools commit when they get a connection back
           }
           return null;
         }

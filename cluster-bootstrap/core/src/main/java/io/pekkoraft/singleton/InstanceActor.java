@@ -75,8 +75,8 @@ final class InstanceActor {
   }
 
   /**
-   * Returns the stop message, or else a signal that persistent behaviors defer while they have
-   * stashed messages.
+   * Returns the singleton's stop message, or Pekko's {@code PoisonPill} signal if it has none. A
+   * persistent behavior that gets this signal handles its stashed messages before it stops.
    */
   static Object stopMessage(RaftSingletonActor<?> singleton) {
     return singleton.stopMessage().isPresent()
@@ -98,7 +98,10 @@ final class InstanceActor {
         (context, start) -> Behavior.validateAsInitial(Behavior.start(behavior, context)));
   }
 
-  /** As for any actor, a deployment's dispatcher and mailbox override those of the code. */
+  /**
+   * Applies the configured deployment. As for any actor, its dispatcher and mailbox override the
+   * ones that were chosen in the code.
+   */
   private static Props deployed(Props fromCode, ActorCell parent, ActorPath path) {
     Props props = fromCode;
     Option<Deploy> deployment = parent.provider().deployer().lookup(path);

@@ -27,8 +27,8 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /**
-   * Marks a waiting message that came through a proxy. The mark replaces the sender, because a
-   * priority mailbox has to see the message itself.
+   * Marks a waiting message that came through a proxy. It wraps the sender and not the message,
+   * because a priority mailbox has to see the original message.
    */
   private static final class ViaProxy extends EmptyLocalActorRef {
     private static final long serialVersionUID = 1;
@@ -83,7 +83,7 @@ final class InstanceQueue extends PausableQueue {
     return owner;
   }
 
-  /** Sends a message of a proxy to the instance. Returns false if the queue is closed. */
+  /** Sends a message from a proxy to the instance. Returns false if the queue is closed. */
   @SuppressWarnings("ReferenceEquality") // Comparing paths would register a temporary actor.
   synchronized boolean offer(Object message, ActorRef sender) {
     if (isClosed) {
@@ -91,25 +91,31 @@ final class InstanceQueue extends PausableQueue {
     }
     owner.tell(
         message, sender == withoutSender.sender ? withoutSender : new ViaProxy(system, sender));
-    if (isCleanedUp) { // The instance has stopped while this thread waited for room.
+    if (isCleanedUp) { // The instance stopped while this thread waited for room in the queue.
       drain();
     }
     return true;
   }
 
-  /** Stops the instance after its current message, without waiting for a blocked sender. */
+  /**
+   * Stops the instance after its current message, without waiting for a sender that is blocked on a
+   * full queue.
+   */
   void abort() {
     isAborted = true;
     refuseOffers();
     ((InternalActorRef) owner).stop();
   }
 
-  /** Refuses all further messages of proxies. */
+  /** Refuses all further messages from proxies. */
   synchronized void close() {
     refuseOffers();
   }
 
-  /** Notifies the proxy first, so that the proxy does not send returned messages here again. */
+  /**
+   * Closes the queue. The proxy is notified first, so that it does not resend the messages that
+   * this queue gives back to it.
+   */
   private void refuseOffers() {
     if (!isClosed) {
       proxy.tell(new SingletonProxy.Ended(token), ActorRef.noSender());
@@ -121,7 +127,8 @@ final class InstanceQueue extends PausableQueue {
   void sendStop(Object message) {
     Envelope envelope = Envelope.apply(message, ActorRef.noSender(), system);
     stop = envelope;
-    // A bounded queue could drop the message, and a priority comparator does not expect a signal.
+    // Keep the message outside the wrapped queue in two cases: a bounded queue could drop it, and
+    // the comparator of a priority queue does not expect a signal.
     if (messages instanceof BoundedMessageQueueSemantics || message instanceof Signal) {
       isStopHeld = true;
     } else {
@@ -200,12 +207,15 @@ final class InstanceQueue extends PausableQueue {
 
   @Override
   public void cleanUp(ActorRef actor, MessageQueue deadLetters) {
-    refuseOffers(); // Without the lock, whose holder may be waiting for room in this queue.
+    refuseOffers(); // Not synchronized: the lock's holder may be waiting for room in the queue.
     isCleanedUp = true;
     drain();
   }
 
-  /** Empties the wrapped queue, which may allow only one consumer at a time. */
+  /**
+   * Empties the wrapped queue. It takes a lock, because some queues allow only one consumer at a
+   * time.
+   */
   private void drain() {
     MessageQueue leftovers = new UnboundedMailbox.MessageQueue();
     synchronized (drainLock) {

@@ -10,7 +10,8 @@ import org.apache.pekko.cluster.ClusterSettings;
 
 /**
  * Applies Pekko's {@code min-nr-of-members} to the singletons of {@link RaftClusterSingleton}.
- * Without that setting a host does not wait for the Cluster, because it may never join one.
+ * Without that setting, a process offers to host a singleton without waiting for the Cluster,
+ * because the process may never join one.
  */
 final class MinimumMembers {
   private MinimumMembers() {}
@@ -43,7 +44,8 @@ final class MinimumMembers {
                   return Behaviors.same();
                 }
                 action.run();
-                // The actor stays, because events on their way would be logged as dead letters.
+                // Do not stop the actor, because Cluster events that are still on their way to it
+                // would be logged as dead letters.
                 return Behaviors.ignore();
               });
         });

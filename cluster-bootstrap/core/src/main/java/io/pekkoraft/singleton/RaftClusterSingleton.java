@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Makes an existing application's calls of {@code ClusterSingleton.get(system).init(...)} use
+ * Redirects an existing application's calls of {@code ClusterSingleton.get(system).init(...)} to
  * {@link RaftSingleton}. Pass {@link #setup} when you create the actor system, and change nothing
  * else:
  *
@@ -28,7 +28,8 @@ import scala.jdk.javaapi.OptionConverters;
  *
  * <p>These singletons are not rebalanced. They need a majority of the coordination group, and move
  * much sooner than Pekko's when their host is silent. {@code docs/singleton.md} lists the
- * differences. A warning names the settings that have no effect.
+ * differences. If the application uses settings that have no effect here, a warning is logged that
+ * names them.
  *
  * <p>This does not replace Pekko's classic {@code ClusterSingletonManager}, which Cluster Sharding
  * uses.
@@ -56,8 +57,8 @@ public final class RaftClusterSingleton extends ClusterSingleton {
    * Starts a singleton with {@link RaftSingleton#init}. As in Pekko, the stop message is optional,
    * a later call may name another role, and the instance waits for {@code min-nr-of-members}.
    *
-   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} lists names and this is
-   *     not one of them, or if the settings name a data center other than this node's
+   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} is not empty and does
+   *     not list the singleton's name, or if the settings name a data center other than this node's
    */
   @Override
   public <M> ActorRef<M> init(SingletonActor<M> singleton) {
@@ -77,12 +78,15 @@ public final class RaftClusterSingleton extends ClusterSingleton {
             used -> UnusedSettings.ofSetup(system.settings().config(), singleton.name(), theirs));
   }
 
-  /** Pekko does not limit a name's length, so a hash replaces the end of a long one. */
+  /**
+   * Replaces the end of a name that is too long with a hash. Pekko allows names of any length, but
+   * {@link RaftSingletonActor} does not.
+   */
   private static String shortened(String name) {
     if (name.length() <= RaftSingletonActor.LONGEST_NAME) {
       return name;
     }
-    // The cut could split an escape such as %20.
+    // Replace '%', because the substring could end in the middle of an escape such as %20.
     String start = name.substring(0, RaftSingletonActor.LONGEST_NAME / 2).replace('%', '_');
     return start + "-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
   }
@@ -109,8 +113,8 @@ public final class RaftClusterSingleton extends ClusterSingleton {
               + dataCenter.get()
               + "', but this node is in '"
               + own
-              + "': a singleton belongs to the coordination group of this process, in whatever data"
-              + " centers its members are. Leave the data center out of the settings.");
+              + "': a singleton belongs to the coordination group of this process, regardless of"
+              + " data centers. Leave the data center out of the settings.");
     }
   }
 }

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs actors of which only one instance is active at a time among all processes that use a
- * coordination group. The API follows Pekko's typed {@code ClusterSingleton}, but it needs no
- * downing strategy. The extension is thread-safe.
+ * Runs singleton actors. Among all processes that use one coordination group, only one instance of
+ * each singleton is active at a time. The API follows Pekko's typed {@code ClusterSingleton}, but
+ * it needs no downing strategy. The extension is thread-safe.
  *
  * <p>Every process calls {@link #init} and gets a proxy that forwards messages to the instance:
  *
@@ -85,9 +85,9 @@ public final class RaftSingleton implements Extension {
    *
    * @return a proxy that forwards messages to the instance, wherever it runs. The proxy lives as
    *     long as the actor system
-   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} lists names and this is
-   *     not one of them, if a required stop message is missing, or if the name was initialized
-   *     earlier with another role
+   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} is not empty and does
+   *     not list the singleton's name, if a required stop message is missing, or if the name was
+   *     initialized earlier with another role
    */
   public <M> ActorRef<M> init(RaftSingletonActor<M> singleton) {
     if (configuration.requireStopMessage() && singleton.stopMessage().isEmpty()) {
@@ -108,9 +108,11 @@ public final class RaftSingleton implements Extension {
   /**
    * Starts the singleton unless this process has done so before.
    *
-   * @param followsPekko true for code that was written for Pekko's singleton. Its instance is not
-   *     rebalanced and waits for {@link MinimumMembers}, and its calls may name different roles
-   * @param unused lists the application's choices that have no effect with the given settings
+   * @param followsPekko true for code that was written for Pekko's singleton. The instance is then
+   *     not rebalanced and waits for {@link MinimumMembers}, and repeated calls may name different
+   *     roles
+   * @param unused takes the settings that this singleton uses, and lists the application's other
+   *     settings that have no effect on it
    */
   synchronized <M> ActorRef<M> start(
       RaftSingletonActor<M> singleton,

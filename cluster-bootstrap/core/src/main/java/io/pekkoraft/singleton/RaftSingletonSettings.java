@@ -16,8 +16,8 @@ public final class RaftSingletonSettings {
   }
 
   /**
-   * Reads the settings from {@code pekko-raft.singleton} in the system's configuration. They
-   * require no role.
+   * Reads the settings from {@code pekko-raft.singleton} in the system's configuration. The
+   * returned settings do not restrict the singleton to a role.
    *
    * @throws IllegalArgumentException if a setting is invalid; the message names it
    */
@@ -30,8 +30,8 @@ public final class RaftSingletonSettings {
   }
 
   /**
-   * Returns a copy with which only processes that have this role host the instance. A process has
-   * the roles in {@code pekko.cluster.roles} and {@code pekko-raft.singleton.roles}. All other
+   * Returns a copy that lets only processes with this role host the instance. A process has the
+   * roles in {@code pekko.cluster.roles} and {@code pekko-raft.singleton.roles}. All other
    * processes get only a proxy.
    */
   public RaftSingletonSettings withRole(String newRole) {
@@ -39,8 +39,8 @@ public final class RaftSingletonSettings {
   }
 
   /**
-   * Returns a copy with which every process that calls {@link RaftSingleton#init} may host the
-   * instance.
+   * Returns a copy without a role, so that every process that calls {@link RaftSingleton#init} may
+   * host the instance.
    */
   public RaftSingletonSettings withNoRole() {
     return new RaftSingletonSettings(Optional.empty(), bufferSize);

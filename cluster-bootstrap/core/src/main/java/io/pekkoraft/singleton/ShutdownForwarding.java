@@ -13,9 +13,9 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the shutdown of a process that has hosted a singleton. Other processes send to it until
- * they learn of the handover, and its proxy can forward those messages only when it knows the next
- * instance.
+ * Delays the shutdown of a process that has hosted a singleton. Other processes keep sending
+ * messages to this process until they learn of the handover. The local proxy can forward those
+ * messages only once it knows where the next instance runs.
  */
 final class ShutdownForwarding {
   /** Limits the wait, because there may be no next instance, for example when all processes end. */
@@ -23,11 +23,12 @@ final class ShutdownForwarding {
 
   /**
    * The phases that can be delayed. A phase waits only if the instance has stopped before it
-   * begins. The first precedes the node's exit from a Pekko Cluster, and the second follows the
-   * wait for a slow instance.
+   * begins. The first phase comes before the node's exit from a Pekko Cluster. The second comes
+   * after the shutdown has waited for an instance that is slow to stop.
    *
-   * <p>The second phase waits again if messages are left, because during a migration from Pekko's
-   * singleton the next host becomes available only when this node exits.
+   * <p>The second phase waits again if the proxy still has messages. This is needed during a
+   * migration from Pekko's singleton, where the next host becomes available only when this node
+   * exits.
    */
   private static final List<String> PHASES =
       List.of(
@@ -35,8 +36,9 @@ final class ShutdownForwarding {
           CoordinatedShutdown.PhaseClusterExitingDone());
 
   /**
-   * The phases in which an instance that still runs is stopped by force. The actor system would
-   * stop it too, but would close the connections before its messages could reach a successor.
+   * The phases in which an instance that still runs is stopped by force. The termination of the
+   * actor system would stop it too, but would close the connections before the instance's unhandled
+   * messages could reach a successor.
    */
   private static final List<String> LAST_PHASES =
       List.of(
@@ -50,7 +52,10 @@ final class ShutdownForwarding {
   private final SingletonCounters counters;
   private volatile boolean hasWaited;
 
-  /** Completes when an overdue instance has stopped, and the wait for its successor is over. */
+  /**
+   * Completes when an instance that still ran in the last phases has stopped, and the wait for its
+   * successor is over.
+   */
   private volatile @Nullable CompletionStage<Done> overdue;
 
   private ShutdownForwarding(

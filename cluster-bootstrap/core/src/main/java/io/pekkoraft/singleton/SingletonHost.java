@@ -20,8 +20,9 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts a singleton that this process has offered to host. It starts a {@link Tenure} for each
- * token that it is assigned, and never lets the instances of two tenures run at the same time.
+ * Hosts a singleton that this process has offered to host. Each time the singleton is assigned to
+ * this process with a new fencing token, the host starts a {@link Tenure}, which is the parent
+ * actor of the instance with that token. The host never lets two instances run at the same time.
  *
  * <p>An instance without a lease gets no stop message, because its last write could overwrite the
  * work of a successor.
@@ -109,7 +110,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   }
 
   /**
-   * Releases the tokens when the actor system ends. Children stop first, so no instance is left.
+   * Releases the tokens when the actor system ends. This is safe because child actors stop before
+   * their parent, so no instance is still running.
    */
   private Behavior<Command> onEnd() {
     session.released(sessionName, token);
@@ -176,8 +178,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       handingOver = true;
       local.counters().beginsHandOver();
       local.proxy().tell(new SingletonProxy.HandOver(Adapter.toClassic(tenure)));
-      // Clear the location, so that other proxies buffer their messages. This process may end
-      // before it could forward them to a successor.
+      // Clear the instance's location, so that other proxies buffer their messages. If they kept
+      // sending them here, this process might end before it could forward them to a successor.
       session.acting(sessionName, asked, "");
     }
     return this;
@@ -189,7 +191,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     } else if (lost == token) {
       handingOver = false;
       tell(lost, Tenure.Command.LOST);
-      // The tenure may be blocked on a full mailbox, which a lost instance never drains.
+      // Abort the instance directly too. The tenure may be blocked on the instance's full mailbox,
+      // and an instance that has lost its lease never empties that mailbox.
       InstanceQueue current = queue;
       if (current != null) {
         current.abort();

@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
  * order. It cannot order them by token, because tokens may start lower in a group that was formed
  * again.
  *
- * <p>The backlog of an aborted instance can exceed Artery's send queue, so it is sent in batches.
- * Each batch waits for the reply to an {@link Identify}, which hosts of all versions answer.
+ * <p>An instance that is aborted (stopped by force) returns its unhandled messages to the proxy.
+ * This backlog can be larger than Artery's send queue, so it is sent to the next instance in
+ * batches. Each batch waits for the reply to an {@link Identify}, which hosts of all versions
+ * answer.
  *
  * <p>This is a classic actor, because it keeps each message's sender, and costs less per message.
  */
@@ -35,12 +37,15 @@ final class SingletonProxy extends UntypedAbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(SingletonProxy.class);
 
   /**
-   * The number of backlog messages in a batch. It is small because all singletons of a process
-   * share Artery's send queue, which holds 3,072 messages by default.
+   * The number of backlog messages in a batch. The number is small because all singletons of a
+   * process share Artery's send queue, which holds 3,072 messages by default.
    */
   private static final int BATCH = 200;
 
-  /** Distinguishes the replies to this proxy from those that the application has requested. */
+  /**
+   * Distinguishes the replies to this proxy's own {@link Identify} messages from the replies to the
+   * application's.
+   */
   private static final String BATCH_ID_PREFIX = "pekko-raft-batch-";
 
   private static final Duration IDENTIFY_INTERVAL = Duration.ofMillis(500);
@@ -58,7 +63,8 @@ final class SingletonProxy extends UntypedAbstractActor {
   record Ended(long token) {}
 
   /**
-   * Starts a handover. It passes through the proxy so that it does not overtake earlier messages.
+   * Starts a handover. This message passes through the proxy, so that it cannot overtake earlier
+   * ones.
    */
   record HandOver(ActorRef tenure) implements NoSerializationVerificationNeeded {}
 
@@ -72,7 +78,10 @@ final class SingletonProxy extends UntypedAbstractActor {
   private final int bufferSize;
   private final Queue<Waiting> buffer = new ArrayDeque<>();
 
-  /** Messages returned by an aborted instance. They precede the buffer's, and are never dropped. */
+  /**
+   * Messages returned by an aborted instance. They are delivered before the messages in {@link
+   * #buffer}, and are never dropped.
+   */
   private final Queue<Waiting> backlog = new ArrayDeque<>();
 
   private long batchNumber;
@@ -81,7 +90,10 @@ final class SingletonProxy extends UntypedAbstractActor {
   private long endedToken;
   private @Nullable ActorRef tenure;
 
-  /** The instance in this process. Its messages skip the tenure, which saves a hop. */
+  /**
+   * The instance in this process. Messages go directly to its queue and not through its parent,
+   * which saves a hop.
+   */
   private @Nullable Started local;
 
   private SingletonProxy(String name, int bufferSize, SingletonCounters counters) {
@@ -136,7 +148,8 @@ final class SingletonProxy extends UntypedAbstractActor {
     if (tenure == null || backlog.isEmpty()) {
       deliver(message, sender);
     } else {
-      // Deliver the oldest message instead, which keeps the order and the backlog's size.
+      // Append the new message to the backlog, and deliver the oldest one instead. This preserves
+      // the order, and the backlog does not grow.
       backlog.add(new Waiting(message, sender));
       Waiting oldest = backlog.remove();
       deliver(oldest.message(), oldest.sender());
@@ -189,7 +202,7 @@ final class SingletonProxy extends UntypedAbstractActor {
     }
   }
 
-  /** Late answers are ignored from now on. */
+  /** Stops repeating the {@link Identify}. Late replies to it are ignored from now on. */
   private void stopIdentifying() {
     batchNumber++;
     if (identifying != null) {

@@ -3,7 +3,10 @@ package io.pekkoraft.singleton;
 import io.pekkoraft.annotation.StableApi;
 import java.sql.SQLNonTransientException;
 
-/** A later instance has begun, so the transaction was rolled back. See {@link Fenced}. */
+/**
+ * Thrown when the database has seen the greater fencing token of a later instance. The transaction,
+ * if there was one, has been rolled back. See {@link Fenced}.
+ */
 @StableApi
 public final class StaleTokenException extends SQLNonTransientException {
   private static final long serialVersionUID = 1;

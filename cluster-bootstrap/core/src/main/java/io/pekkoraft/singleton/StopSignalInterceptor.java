@@ -9,7 +9,8 @@ import org.apache.pekko.actor.typed.internal.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Stops an instance that has no stop message, unless its behavior handles the stop signal. A
+ * Stops a singleton's instance when the {@link PoisonPill} signal arrives, unless the instance's
+ * behavior handles that signal. The signal is sent to singletons that have no stop message. A
  * persistent behavior handles the signal in order to empty its stash before it stops. A behavior
  * with a catch-all signal handler also handles it, but never stops. This class reports each reply
  * from Pekko Persistence, so that the {@link Tenure} can tell the two cases apart.
@@ -46,7 +47,7 @@ final class StopSignalInterceptor extends BehaviorInterceptor<Object, Object> {
     return target.apply(context, message);
   }
 
-  /** Compares names, because Pekko Persistence may not be on the class path. */
+  /** Compares class names, because Pekko Persistence may not be on the class path. */
   private static boolean isFromPersistence(Object message) {
     String type = message.getClass().getName();
     return type.startsWith("org.apache.pekko.persistence.JournalProtocol")

@@ -19,20 +19,24 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The parent of one singleton instance. A tenure lasts from the assignment of a token to this
- * process until the instance has stopped.
+ * The parent actor of one singleton instance. A tenure begins when the singleton is assigned to
+ * this process with a new fencing token, and ends when that instance has stopped.
  *
- * <p>The proxies of other processes send to this actor. Its path contains the token, so a late
- * message cannot reach a later instance by accident. The tenure passes messages to the {@link
- * InstanceQueue}, or to this process's proxy once the queue is closed.
+ * <p>The proxies of other processes send their messages to this actor. Its path contains the token,
+ * so a late message cannot reach a later instance by accident. The tenure passes messages to the
+ * {@link InstanceQueue}, or to this process's proxy once the queue is closed.
  *
- * <p>A stopping instance gets no more messages through a proxy, because a proxy cannot tell a reply
- * from new work. An instance without a stop message is stopped by force if it makes no progress,
- * because a rebalancing would otherwise never end.
+ * <p>A stopping instance gets no more messages through a proxy. That includes replies that it waits
+ * for, because a proxy cannot tell them from new work. If the singleton has no stop message, a
+ * stopping instance that makes no progress is stopped by force. Otherwise the singleton's move to
+ * another process would never finish.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
-  /** The messages of the host, the queue and the timers. All others are for the instance. */
+  /**
+   * The messages from the {@link SingletonHost}, the queue and the timers. All other messages are
+   * meant for the instance.
+   */
   enum Command {
     /** The lease may have expired or been renewed. */
     CHECK_LEASE,
@@ -42,7 +46,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     LOST,
     /** An instance without a stop message has handled the stop signal. */
     STOP_DEFERRED,
-    /** That instance has got a reply from its journal or state store. */
+    /** An instance that has deferred its stop got a reply from its journal or state store. */
     PROGRESS,
     CHECK_PROGRESS,
     /** The instance has not stopped in time. */

@@ -88,7 +88,10 @@ final class UnusedSettings {
                     top.endsWith("*") ? actor.startsWith(top.replace("*", "")) : actor.equals(top));
   }
 
-  /** Adds the values at or below the path that are neither defaults nor from our own includes. */
+  /**
+   * Adds the settings at or below the path that the application has chosen. Defaults and values
+   * from pekko-raft's own include files are left out.
+   */
   private static void addChosen(Config config, String path, Map<String, String> chosen) {
     for (Map.Entry<String, ConfigValue> entry : config.withOnlyPath(path).entrySet()) {
       String file = Objects.toString(entry.getValue().origin().resource(), "");

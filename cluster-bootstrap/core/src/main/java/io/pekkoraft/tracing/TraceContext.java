@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The text that identifies a span to other processes: its W3C {@code traceparent}, followed by a
- * space and its {@code tracestate} if it has one that is not too long.
+ * space and its {@code tracestate}. The second part is left out if the {@code tracestate} is empty
+ * or too long.
  */
 final class TraceContext {
   private static final int MAX_STATE_LENGTH = 512;

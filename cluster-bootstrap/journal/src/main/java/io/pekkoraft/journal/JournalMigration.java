@@ -30,7 +30,7 @@ public final class JournalMigration {
   public static final String NONE = "none";
 
   /**
-   * The contents of the target after a successful migration.
+   * Describes what the target contains after a successful migration.
    *
    * @param emptiedIds the number of ids whose events are all deleted, so that only their highest
    *     sequence number was copied
@@ -106,9 +106,10 @@ public final class JournalMigration {
   }
 
   /**
-   * Lets an import leave out the events and older snapshots that the source cannot deserialize, if
-   * the id's newest snapshot replaces them. The report names them. JDBC's default tables are copied
-   * as bytes, and do not need this.
+   * Lets an import leave out events and older snapshots that the source cannot deserialize,
+   * provided that the newest snapshot of the same persistence id supersedes them. The report names
+   * the items that were left out. An import from JDBC's default tables does not need this option,
+   * because it copies the bytes without deserializing them.
    */
   public JournalMigration skipUnreadable() {
     this.skipsUnreadable = true;
@@ -116,8 +117,9 @@ public final class JournalMigration {
   }
 
   /**
-   * Computes the tags of an imported event or state from its persistence id and its stored object.
-   * All plug-ins but JDBC need it, because Pekko has no way to read tags.
+   * Sets the function that computes the tags of an imported event or state from its persistence id
+   * and its stored object. An import from any plug-in other than JDBC needs this function to keep
+   * the tags, because Pekko has no API for reading them.
    */
   public JournalMigration tagger(BiFunction<String, Object, Set<String>> tags) {
     this.tagger = Objects.requireNonNull(tags, "tags");

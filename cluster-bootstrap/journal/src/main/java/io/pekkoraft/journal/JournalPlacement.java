@@ -23,12 +23,12 @@ public final class JournalPlacement {
    * A process that can store partitions.
    *
    * @param zone its {@code pekko-raft.journal.zone}, which may be empty
-   * @param partitions the names of the partitions of which it has a replica
+   * @param partitions the names of the partitions that have a replica on this node
    */
   public record StorageNode(String id, String zone, boolean isRetired, List<String> partitions) {}
 
   /**
-   * The move that is under way.
+   * Describes the current move of a partition's replica from one node to another.
    *
    * @param from empty if a missing replica is added
    * @param to empty if a surplus replica is dropped
@@ -67,8 +67,8 @@ public final class JournalPlacement {
   }
 
   /**
-   * Returns the ids of the nodes that store each partition, by the name of its group. The list is
-   * empty if no leader of the partition has reported yet.
+   * Maps the name of each partition's group to the ids of the nodes that store the partition. A
+   * list is empty if no leader of that partition has reported its members yet.
    */
   public Map<String, List<String>> replicas() {
     Map<String, List<String>> replicas = new LinkedHashMap<>();

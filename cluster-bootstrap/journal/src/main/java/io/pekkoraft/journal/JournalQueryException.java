@@ -18,8 +18,8 @@ public final class JournalQueryException extends RuntimeException {
   /** Why the query has failed. */
   public enum Reason {
     /**
-     * The offset comes from another journal, from before an import that gave new offsets, or from
-     * events that were lost in a restore or a recovery.
+     * The journal does not know the offset. It belongs to another journal, or it is older than an
+     * import that assigned new offsets, or its event was lost in a restore or a recovery.
      */
     UNKNOWN_OFFSET,
     /**
@@ -27,7 +27,10 @@ public final class JournalQueryException extends RuntimeException {
      * that the query has delivered may no longer exist.
      */
     EPOCH_CHANGED,
-    /** A serializer or an event adapter cannot read a stored value. The cause is what it threw. */
+    /**
+     * A serializer or an event adapter cannot read a stored value. Its exception is the cause of
+     * this one.
+     */
     UNREADABLE_VALUE,
     /**
      * A request for a single value timed out, or the group cannot understand the query. Streams do

@@ -88,9 +88,9 @@ public final class RaftJournal implements Extension {
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
    * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}.
    *
-   * <p>Like the health check, this method waits for the node's own replicas, although entities can
-   * use other members in the meantime. Unlike the health check, it does not wait for an unfinished
-   * import.
+   * <p>Like the health check, this method waits until the node's own replicas are ready, although
+   * entities can use the members on other nodes in the meantime. Unlike the health check, it does
+   * not wait for an unfinished import.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */
@@ -121,8 +121,8 @@ public final class RaftJournal implements Extension {
   }
 
   /**
-   * Returns where the partitions are stored, and the progress of the current move. It works in any
-   * process, also in one without a member.
+   * Returns where the partitions are stored, and the progress of the replica that is being moved,
+   * if any. It works in any process, even in one without a member.
    *
    * @return a stage that fails with a {@link TimeoutException} if no majority of the storage nodes
    *     answers in time
@@ -140,7 +140,8 @@ public final class RaftJournal implements Extension {
    * @param node its {@code pekko-raft.node.id}
    * @return a stage that completes when the retirement is stored. It can time out as in {@link
    *     #placement}. It fails with an {@link IllegalArgumentException} if there is no such storage
-   *     node, and with an {@link IllegalStateException} if fewer nodes than replicas would remain
+   *     node, and with an {@link IllegalStateException} if too few nodes would remain for the
+   *     configured number of replicas
    * @throws IllegalStateException unless {@code pekko-raft.journal.replicas} is a number
    */
   public CompletionStage<JournalPlacement> retire(String node, Duration timeout) {
@@ -166,14 +167,15 @@ public final class RaftJournal implements Extension {
   /**
    * Rewrites this member's store without the events, snapshots and states that were deleted before
    * this call, and removes the files that the member has kept from earlier backups and transfers.
-   * Call it on every member: in a process that stores nothing, it does nothing. The write-ahead log
-   * keeps its copies until their segments are reused, and backups keep theirs.
+   * Call it in every process that has a member. In a process that stores nothing, the call has no
+   * effect. Copies of the deleted data remain in existing backups, and in the write-ahead log until
+   * its segments are reused.
    *
    * @return a stage that completes when the member's files no longer contain the deleted data. It
    *     waits for any backup or transfer that still uses older files. It fails with a {@link
    *     TimeoutException} after {@code timeout}, but a running rewrite continues. Partitions are
-   *     purged one after the other, and each call begins with the first, so allow enough time for
-   *     all
+   *     purged one after the other, and each call begins again with the first partition, so allow
+   *     enough time for all of them
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

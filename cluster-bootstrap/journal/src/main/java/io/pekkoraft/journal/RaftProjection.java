@@ -84,8 +84,8 @@ public final class RaftProjection<O, E> {
   }
 
   /**
-   * Returns a copy with other delays before a restart. The delay doubles with each failure, until
-   * the projection stores an offset again. The default is in {@code
+   * Returns a copy that uses the given delays before it restarts after a failure. The delay doubles
+   * with each failure, until the projection stores an offset again. The default is in {@code
    * pekko.projection.restart-backoff}.
    *
    * @param randomFactor 0.2 makes each delay up to 20% longer
@@ -96,8 +96,9 @@ public final class RaftProjection<O, E> {
   }
 
   /**
-   * Returns the behaviour that runs the projection. At {@code ProjectionBehavior.stopMessage()} it
-   * finishes the current envelope, stores the offset and stops.
+   * Returns the behaviour that runs the projection. When it receives {@code
+   * ProjectionBehavior.stopMessage()}, it finishes the current envelope, stores the offset and
+   * stops.
    */
   public Behavior<ProjectionBehavior.Command> behavior() {
     return ProjectionActor.create(plan);

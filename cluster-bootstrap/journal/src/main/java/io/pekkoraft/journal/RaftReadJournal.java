@@ -42,9 +42,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * }</pre>
  *
  * <p>A stream delivers each stored event once, in the order in which the journal stored them. It
- * includes every event that was confirmed before it started, unless that was deleted. A {@code
- * current} stream then completes, and a live one goes on with new events. An offset is exclusive:
- * the stream begins with the event after it.
+ * includes every event that was confirmed before the stream started, except for deleted events. A
+ * {@code current} stream then completes, and a live one goes on with new events. An offset is
+ * exclusive: the stream begins with the event after it.
  *
  * <p>A stream waits while the journal is unavailable, and fails with a {@link
  * JournalQueryException} if it cannot go on safely. The methods throw {@link
@@ -134,7 +134,10 @@ public final class RaftReadJournal
     return queries.persistenceIds(CURRENT);
   }
 
-  /** Reads the highest sequence number, which stays when the events are deleted. */
+  /**
+   * Reads the highest sequence number. The journal keeps this number even if the events are
+   * deleted.
+   */
   @Override
   public CompletionStage<Optional<Long>> currentLastSequenceNumberByPersistenceId(
       String persistenceId) {
@@ -159,8 +162,8 @@ public final class RaftReadJournal
   }
 
   /**
-   * Delivers a page of the ids that have events now, in a fixed order that is not alphabetical.
-   * Unlike the other streams, it fails if the journal does not answer in time.
+   * Delivers one page of the ids that currently have events, in a fixed order that is not
+   * alphabetical. Unlike the other streams, this one fails if the journal does not answer in time.
    */
   @Override
   public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {

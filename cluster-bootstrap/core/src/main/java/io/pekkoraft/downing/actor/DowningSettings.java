@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings under {@code pekko-raft.downing}, which {@code reference.conf} explains.
  *
- * <p>Granting node leases must be enabled with {@code downing.mode}. It requires the Cluster's
- * timeouts, which only a process that is configured for the Cluster knows.
+ * <p>A process grants node leases only if {@code downing.mode} enables that. Granting needs the
+ * Cluster's timeouts, and a process knows them only if it is configured for the Cluster.
  *
  * @param group the name of the coordination group
- * @param interval how often a node reports
+ * @param interval how often a node reports to the group's leader to renew its node lease
  * @param holdsLease false in a process that only grants leases
  * @param trustsRefusals whether a refused connection is evidence that a process has ended
  */

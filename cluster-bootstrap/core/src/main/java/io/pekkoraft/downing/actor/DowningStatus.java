@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts this node's pauses, and the network cuts and expulsions that its agent or arbiter
- * reports. Thread-safe.
+ * Logs and counts this node's pauses, and the network cuts and expulsions that it learns of. The
+ * reports come from the agent, which renews this node's lease, and from the arbiter, which grants
+ * node leases while this process leads the coordination group. Thread-safe.
  */
 public final class DowningStatus implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -159,7 +160,7 @@ public final class DowningStatus implements Extension {
         };
   }
 
-  /** The latest changes of state and expulsions, the oldest first. */
+  /** The latest state changes and expulsions, oldest first. */
   synchronized List<Explanation.Change> history() {
     long now = clock.monotonicNanos();
     return events.stream()
@@ -167,7 +168,10 @@ public final class DowningStatus implements Extension {
         .toList();
   }
 
-  /** Adds the history to a member's changes, which the status page shows as events. */
+  /**
+   * Adds this node's latest state changes and expulsions to the changes that a member's explanation
+   * lists. The status page shows those changes as events.
+   */
   public Explanation addTo(Explanation why) {
     List<Explanation.Change> changes = new ArrayList<>(history());
     if (changes.isEmpty()) {

@@ -11,8 +11,9 @@ import org.apache.pekko.remote.FailureDetectorWithAddress;
 import org.apache.pekko.remote.PhiAccrualFailureDetector;
 
 /**
- * Pekko's failure detector, except that an expelled node is unreachable at once. Pekko removes a
- * downed member only when it is unreachable too.
+ * Works like Pekko's failure detector, but reports an expelled node as unreachable at once. This
+ * speeds up the node's removal, because Pekko removes a downed member only when it is also
+ * unreachable.
  */
 public final class ExpulsionDetector implements FailureDetector, FailureDetectorWithAddress {
   /**

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets entities and singletons run only while the node holds its lease. The gate controls all
  * {@link GatedMailbox}es and {@link LocalLease}s of an actor system, and is closed until the agent
- * has started. Thread-safe.
+ * has started. The agent ({@link AgentActor}) is the actor that renews the node's lease.
+ * Thread-safe.
  */
 final class Gate implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -53,7 +54,10 @@ final class Gate implements Extension {
   private final LocalWork work;
   private final ActorCheck check;
 
-  /** The actors that were stopped by force when the node had ended. Only the agent uses it. */
+  /**
+   * The actors that were stopped by force after the node reached the state {@code ENDED}. Only the
+   * agent uses this set.
+   */
   private final Set<ActorRef> killed = new HashSet<>();
 
   private boolean refusesSingletons;
@@ -120,12 +124,14 @@ final class Gate implements Extension {
     budget.onArrival();
   }
 
-  /** Returns true if too many messages have queued up since the node last ran. */
+  /**
+   * Returns true if so many messages have queued up during the pause that they could fill the heap.
+   */
   boolean isFull() {
     return budget.isSpent();
   }
 
-  /** Whether Pekko's stop messages pass although the gate is closed. */
+  /** Whether Pekko's stop message is delivered to the actor although the gate is closed. */
   boolean passesStopMessageTo(ActorRef actor) {
     return hasGivenUp() && !stop.isReplaced(actor);
   }
@@ -144,7 +150,8 @@ final class Gate implements Extension {
   }
 
   /**
-   * Returns true if the actor may handle a message now. Otherwise it is woken when the gate opens.
+   * Returns true if the actor may handle a message now. Otherwise the actor is woken when the gate
+   * opens.
    */
   boolean admits(ActorRef actor) {
     if (isOpen.getAsBoolean()) {
@@ -155,9 +162,9 @@ final class Gate implements Extension {
   }
 
   /**
-   * Applies the node's state, and wakes the waiting actors if they may run. It is called at each
-   * tick and each lease renewal, so an actor that begins to wait during one call is woken by the
-   * next.
+   * Applies the node's state, and wakes the waiting actors if they may run. This method is called
+   * at each tick and each lease renewal, so an actor that begins to wait during one call is woken
+   * by the next.
    */
   void update(State present, long nowNanos) {
     boolean beginsToStop = !hasGivenUp() && (present == State.STOPPED || present == State.ENDED);
@@ -191,7 +198,8 @@ final class Gate implements Extension {
         && !hasWarnedOfStore.getAndSet(true)) {
       LOG.warn(
           "{} sets {} = eventsourced, so entities that were remembered in Pekko's default store,"
-              + " ddata, do not start. Set either value below the include to end this warning.",
+              + " ddata, do not start. To end this warning, set it to eventsourced or ddata below"
+              + " the include.",
           SettingOrigins.INCLUDE,
           store);
     }
@@ -201,7 +209,8 @@ final class Gate implements Extension {
 
   synchronized CompletionStage<Boolean> acquire(String name, Runnable onLost, Duration timeout) {
     if (names.isOfShardCoordinator(name)) {
-      // A coordinator never loses its lease, because a loss would stop the shard region for good.
+      // A shard coordinator never loses its lease, because a loss would stop the shard region for
+      // good.
       return CompletableFuture.completedFuture(true);
     }
     if (refusesSingletons && names.isOfManager(name)) {
@@ -222,8 +231,8 @@ final class Gate implements Extension {
   }
 
   /**
-   * Stops granting leases to singletons, because Pekko's shutdown would not wait for one that
-   * starts on an exiting node.
+   * Stops granting leases to singletons, because Pekko's shutdown would not wait for a singleton
+   * that starts on an exiting node.
    */
   synchronized void refuseFurtherSingletons() {
     refusesSingletons = true;
@@ -283,8 +292,8 @@ final class Gate implements Extension {
   }
 
   /**
-   * Suppresses the entities' stop messages, whose handlers could overwrite the state of successors
-   * on other nodes.
+   * Called when other nodes may already run this node's entities. The entities then get no stop
+   * messages, because handling one could overwrite the state of a successor.
    */
   void onReplaced() {
     stop.skipHandOffs();

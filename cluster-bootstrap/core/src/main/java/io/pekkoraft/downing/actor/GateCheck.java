@@ -18,7 +18,7 @@ import scala.Option;
 
 /**
  * Rejects a configuration that overrides essential settings of {@code pekko-raft-cluster.conf}, and
- * logs the settings that this file changes.
+ * logs the settings that the included file changes.
  */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -34,8 +34,9 @@ final class GateCheck {
     String guardian = guardian(config);
     requireGate(system, List.of(guardian), 4);
     requireGate(system, List.of(SINGLETONS + "*"), 2);
-    // Check the application's entries too. Pekko follows the most specific path, so such an entry
-    // can hide the gated one even from actors that it does not match.
+    // Check the application's deployment entries too. Pekko follows only the most specific path, so
+    // an application's entry can hide the entry that sets the gated mailbox. This can affect even
+    // actors that the application's entry does not match.
     for (String key : config.getObject("pekko.actor.deployment").keySet()) {
       List<String> path = List.of(key.replaceFirst("^/", "").split("/", -1));
       if (path.get(0).equals(guardian)) {
@@ -112,8 +113,8 @@ final class GateCheck {
   }
 
   /**
-   * Returns the deployment keys ending in {@code **} whose mailbox or dispatcher is overridden by a
-   * gated entry.
+   * Returns the deployment keys ending in {@code **} whose mailbox or dispatcher is overridden by
+   * an entry that sets the {@link GatedMailbox}.
    */
   static List<String> hiddenDeployments(ActorSystem<?> system) {
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();

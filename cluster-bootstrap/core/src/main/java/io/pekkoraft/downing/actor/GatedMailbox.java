@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
- * node holds its lease. When the node stops waiting for a lease, Pekko's stop message overtakes the
- * queued messages.
+ * Wraps the mailbox that an actor would otherwise use, and delivers messages only while the node
+ * holds its node lease. If the node has lost the lease and gives up waiting for a new one, Pekko's
+ * stop message overtakes the queued messages.
  */
 public final class GatedMailbox
     implements MailboxType, ProducesMessageQueue<GatedMailbox.GatedQueue> {
@@ -53,9 +53,9 @@ public final class GatedMailbox
   }
 
   /**
-   * Returns true for the child of a singleton manager that tracks the oldest node. The deployment
-   * for singletons matches this child, but it must not pause: a manager with stale information asks
-   * the wrong node for the handover, and starts a second instance.
+   * Returns true for the helper actor that a singleton manager starts to track the oldest node. The
+   * deployment for singletons also matches this helper, but it must not pause: a manager with stale
+   * information asks the wrong node for the handover, and starts a second instance.
    */
   private static boolean tracksOldestMember(ActorRef actor) {
     return LocalWork.className(actor).startsWith(ChosenMailbox.MANAGER + "$");
@@ -64,7 +64,8 @@ public final class GatedMailbox
   /**
    * Returns true for Sharding's helper actors, which the deployment for entities also matches.
    * Pausing them could make the shard time out, and stopping them would leave a handoff unanswered.
-   * The shard coordinator is excluded: it has no lease, so it needs the gate.
+   * Returns false for the shard coordinator, which has no lease of its own and therefore needs the
+   * gate.
    */
   private static boolean servesShard(ActorRef actor) {
     String type = LocalWork.className(actor);
@@ -104,8 +105,8 @@ public final class GatedMailbox
     }
 
     /**
-     * Recognizes a stop message by its sender. Shards and managers forward all other messages with
-     * the original sender.
+     * Recognizes a stop message by its sender. A shard or singleton manager sends only stop
+     * messages as itself, and forwards all other messages with their original sender.
      */
     private boolean sendsStopMessages(ActorRef sender) {
       if (!(sender instanceof ActorRefWithCell)) {
@@ -120,7 +121,7 @@ public final class GatedMailbox
 
     @Override
     public void enqueueFirst(ActorRef receiver, Envelope envelope) {
-      passed = null; // The actor may have stashed it.
+      passed = null; // The actor may have stashed the stop message.
       super.enqueueFirst(receiver, envelope);
     }
 

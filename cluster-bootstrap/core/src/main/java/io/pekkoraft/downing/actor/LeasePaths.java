@@ -8,7 +8,10 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Translates between the paths of shards and managers, and Pekko's names for their leases. */
+/**
+ * Maps the actor paths of shards and singleton managers to the names that Pekko gives their leases,
+ * and back.
+ */
 final class LeasePaths {
   private final ExtendedActorSystem system;
   private final String singletons;

@@ -10,8 +10,9 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
- * The lease of a shard or a singleton, which mirrors that of its node and costs no log entry. It
- * excludes no other node by itself: Pekko decides where a shard or singleton runs.
+ * The lease of a shard or a singleton. It is valid only while the node holds its node lease, and
+ * costs no log entry. It does not stop another node from taking a lease of the same name: Pekko
+ * decides where a shard or singleton runs.
  */
 public final class LocalLease extends Lease {
   private final LeaseSettings settings;

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voters of the groups that have a member in this process. A healthy Cluster does not need
- * them, so the members are queried only on calls of {@link #groups}. Thread-safe.
+ * Finds out the voters of each group that has a member in this process. This information is not
+ * needed while the Cluster is healthy, so the members are queried only when {@link #groups} is
+ * called. Thread-safe.
  */
 final class LocalVoters {
   private final Downing.Groups process;

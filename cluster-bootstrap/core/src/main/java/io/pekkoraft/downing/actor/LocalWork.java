@@ -53,7 +53,7 @@ final class LocalWork {
     return !managers.isEmpty();
   }
 
-  /** Called when the shutdown no longer waits for the entities. */
+  /** Called when the coordinated shutdown stops waiting for the entities to finish. */
   void onHandOffOver() {
     isHandOffOver = true;
   }

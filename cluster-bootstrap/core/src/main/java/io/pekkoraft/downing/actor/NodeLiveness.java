@@ -44,8 +44,8 @@ final class NodeLiveness {
   Sign of(ClusterNode node) {
     long present = bootIdAt.applyAsLong(node.address());
     if (present == 0) {
-      // A refused connection counts only once this node has been reached. Before that, it may only
-      // show that an earlier process at this address has ended.
+      // A refused connection counts only if the given node has answered before. Otherwise the
+      // refusal may just mean that an earlier process at its address has ended.
       return bootIds.containsKey(node) && refuses.test(node.address()) ? Sign.REFUSES : Sign.NONE;
     }
     return bootIds.getOrDefault(node, present) == present ? Sign.ANSWERS : Sign.REPLACED;

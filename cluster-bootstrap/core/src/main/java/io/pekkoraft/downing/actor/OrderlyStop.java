@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops the entities and singletons of a node by their stop messages, and kills those that remain
  * at a deadline. Mailboxes call {@link #isReplaced} and {@link #onStopped}; all other calls come
- * from the agent's actor.
+ * from the {@link AgentActor}.
  *
- * <p>A singleton's manager sends the stop message when it loses its lease. A shard would kill its
- * entities instead, so it is first told to hand them off.
+ * <p>A singleton's manager sends the stop message when it loses its lease. A shard that loses its
+ * lease kills its entities without that message, so the shard is first told to hand them off.
  */
 final class OrderlyStop {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -33,7 +33,7 @@ final class OrderlyStop {
   private final LeasePaths names;
   private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
 
-  /** Entities that get no stop message, because they may have successors. */
+  /** Entities that get no stop message, because their successors may already run on other nodes. */
   private final Set<ActorRef> replaced = ConcurrentHashMap.newKeySet();
 
   /** The lease-loss callbacks of the shards that are handing off. */
@@ -117,8 +117,8 @@ final class OrderlyStop {
   }
 
   /**
-   * Stops the actors on another thread. There can be millions, and the caller must keep requesting
-   * a lease.
+   * Stops the actors on another thread. There can be millions of them, and the caller must stay
+   * free to request the node's lease.
    */
   private void kill(List<ActorRef> actors) {
     system.executionContext().execute(() -> actors.forEach(system.classicSystem()::stop));

@@ -233,7 +233,7 @@ final class PekkoCluster implements ClusterMembership {
       return;
     }
     expelledAddresses.add(node.address());
-    // Pekko removes an exiting member without downing as soon as it is unreachable.
+    // An exiting member need not be downed, because Pekko removes it as soon as it is unreachable.
     if (!member(node).status().equals(MemberStatus.exiting())) {
       cluster.down(member(node).address());
     }
@@ -280,13 +280,13 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   /**
-   * Quarantines an expelled node early; Pekko would do so only at its removal. Otherwise a shard
-   * coordinator could see the node's regions stop, replicate that change to all nodes, and wait 5 s
-   * for the expelled node's reply.
+   * Quarantines an expelled node early; Pekko would do so only at its removal. Without the early
+   * quarantine, a shard coordinator could see the node's regions stop, replicate that change to all
+   * nodes, and wait 5 s for the expelled node's reply.
    *
    * <p>The quarantine also blocks the gossip that tells the node of its expulsion. So a process
-   * quarantines the node only if it can deliver that notice itself. That takes a member of the
-   * coordination group and a direct connection to the node.
+   * quarantines the node only if it can tell the node itself. To do that, the process must run a
+   * member of the coordination group and have a direct connection to the node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

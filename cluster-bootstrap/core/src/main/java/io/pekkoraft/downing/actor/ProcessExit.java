@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
  * Ends the process of a downed node with a failure, so that its supervisor restarts it. By default
  * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
- * <p>Pekko's {@code exit-jvm} cannot be set for this, because it also ends a JVM that runs tests.
- * Like that setting, this class waits for the actor system only until the last shutdown phase times
- * out. A blocked actor can prevent termination, and so can Pekko's remoting while a link is cut.
+ * <p>Pekko's {@code exit-jvm} cannot be used for this purpose, because it would also end a JVM that
+ * runs tests. Like that setting, this class waits for the actor system only until the last shutdown
+ * phase times out. The wait is limited because a blocked actor can prevent termination, and so can
+ * Pekko's remoting while a link is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);

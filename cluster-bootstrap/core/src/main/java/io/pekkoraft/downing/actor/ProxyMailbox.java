@@ -19,8 +19,8 @@ import scala.Option;
 
 /**
  * Lets Pekko's {@code ClusterSingletonProxy} find a singleton that has lost its lease and started
- * again on the same node. By itself, the proxy searches only when the oldest member changes, and
- * would buffer its messages until then.
+ * again on the same node. By itself, the proxy searches only when the oldest member changes, and it
+ * buffers messages until that happens.
  */
 public final class ProxyMailbox implements MailboxType {
   private static final Duration SEARCH_EVERY = Duration.ofMillis(200);

@@ -33,8 +33,8 @@ public final class RaftDowningProvider extends DowningProvider {
 
   /**
    * Returns a short margin, so that Sharding's replicator learns of a removal before the shard
-   * coordinator does. Otherwise the coordinator's next write waits for the removed node. Safety
-   * needs no margin here, because shards and singletons get their leases only after the removed
+   * coordinator does. Otherwise the coordinator's next write waits for the removed node. The margin
+   * is not needed for safety, because shards and singletons get their leases only after the removed
    * node is expelled.
    */
   @Override

@@ -22,7 +22,10 @@ final class SettingOrigins {
     return config.hasPath(key) && isFrom(INCLUDE, config.getValue(key));
   }
 
-  /** The settings of Pekko whose values come from the include, as {@code key = value}. */
+  /**
+   * The Pekko settings whose values come from {@code pekko-raft-cluster.conf} or from the file that
+   * it includes, each as {@code key = value}.
+   */
   static List<String> included(Config config) {
     return config.withOnlyPath("pekko").entrySet().stream()
         .filter(entry -> isFrom(INCLUDE, entry.getValue()) || isFrom(NESTED, entry.getValue()))

@@ -17,16 +17,16 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node that hosts a Raft member in the Cluster until the nodes that shut down with it have
- * stopped their entities, and then their singletons. When all nodes are stopped at once, the
- * quickest would otherwise take the journal and the leases away from actors that are still
- * finishing their work.
+ * Delays the shutdown of a Cluster node that hosts a Raft member. The node stays in the Cluster
+ * until the nodes that shut down at the same time have stopped first their entities and then their
+ * singletons. When all nodes are stopped at once, the quickest would otherwise stop their members,
+ * and actors that are still finishing their work would lose the journal and the leases.
  *
  * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the
- * start of its shutdown until those actors have stopped. It removes its own marker before it waits
- * for other nodes' markers, which prevents deadlock. The wait runs in the phase in which Pekko
- * stops those actors, and is limited by that phase's timeout. The barrier has no phase of its own,
- * because adding one would override the application's phase order.
+ * start of its shutdown until its own entities (or singletons) have stopped. It removes its own
+ * marker before it waits for other nodes' markers, which prevents deadlock. The wait runs in the
+ * phase in which Pekko stops those actors, and is limited by that phase's timeout. The barrier has
+ * no phase of its own, because adding one would override the application's phase order.
  */
 final class ShutdownBarrier {
   /** The barrier avoids the default dispatcher, because entities may block it. */
@@ -64,13 +64,13 @@ final class ShutdownBarrier {
     Gate gate = Gate.of(system);
     ShutdownBarrier entities =
         new ShutdownBarrier(system, () -> hasMember, ENTITIES, gate.work()::hasEntities);
-    // Wait for only 90% of the phase. If entities are still running then, the rest of the phase
-    // lets the other nodes learn of that before this node is removed.
+    // Wait for only 90% of the phase's timeout. If entities are still running then, the other nodes
+    // can learn of them in the remaining time, before this node is removed.
     entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
     var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
     BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();
-    // A former singleton host must not wait if another node stays up, because that node requests
-    // the next handover only after the former host is removed.
+    // A node that has hosted a singleton must not wait if another node stays up. That other node
+    // requests the next handover of the singleton only after the former host is removed.
     BooleanSupplier waits =
         () -> hasMember && !(gate.work().hasHostedSingleton() && isAnyOtherUp(Cluster.get(system)));
     new ShutdownBarrier(system, waits, SINGLETONS, stopsSingleton)
@@ -78,8 +78,8 @@ final class ShutdownBarrier {
   }
 
   /**
-   * @param percent the share of the phase's timeout to wait. Reaching the timeout would abort a
-   *     shutdown with {@code recover = off}
+   * @param percent the longest wait, as a percentage of the phase's timeout. Reaching the timeout
+   *     would abort the shutdown if the phase has {@code recover = off}
    */
   private void addTo(String phase, int percent, Runnable beforeWait) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);

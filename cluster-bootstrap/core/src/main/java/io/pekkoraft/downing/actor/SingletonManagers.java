@@ -12,16 +12,20 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Finds out whether this node's singleton managers have handed over to another Cluster.
  *
  * <p>When Pekko removes the oldest node, the next oldest asks that node's address for the handover.
- * A new process there complies even if it has formed a second Cluster. It stays the oldest node of
- * that Cluster, but never runs a singleton or shard coordinator again. A mailbox cannot filter the
- * request, because Pekko keeps only one deployment below {@code /singletonManager*}.
+ * A new process at that address complies, even if it has formed a second Cluster. That process
+ * stays the oldest node of the second Cluster, but never runs a singleton or shard coordinator
+ * again. A special mailbox for the managers cannot filter the request out, because Pekko keeps only
+ * one deployment entry under {@code /singletonManager*}, and the singletons need that entry.
  */
 final class SingletonManagers {
   private static final Set<String> HANDED_OVER = Set.of("HandingOver", "End");
 
   private SingletonManagers() {}
 
-  /** Asks the managers in the first two levels below the guardians, which include Sharding's. */
+  /**
+   * Asks each singleton manager for its state. Only the first two levels below the guardians are
+   * searched, which is enough to find Sharding's managers too.
+   */
   static void askForStates(ActorSystem<?> system, ActorRef replyTo) {
     ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
     Stream.of(provider.systemGuardian(), provider.guardian())

@@ -1,7 +1,7 @@
 /**
- * Connects {@code io.pekkoraft.downing} to Pekko: the actors of the arbiter and of the node, and
- * the plug-ins that {@code pekko-raft-cluster.conf} names. Start at {@link
- * io.pekkoraft.downing.actor.Downing}.
+ * Connects {@code io.pekkoraft.downing} to Pekko. The package holds the actor that grants node
+ * leases (the arbiter), the actor that renews a node's lease (the agent), and the plug-ins that
+ * {@code pekko-raft-cluster.conf} names. Start at {@link io.pekkoraft.downing.actor.Downing}.
  */
 @InternalApi
 @NullMarked

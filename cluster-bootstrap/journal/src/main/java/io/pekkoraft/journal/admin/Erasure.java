@@ -30,8 +30,8 @@ public final class Erasure extends JournalValue {
   }
 
   /**
-   * Returns the ids of which the journal has no trace. They may be misspelled. An id that was
-   * erased before is not among them.
+   * Returns the requested ids that the journal does not know. They may be misspelled. An id that
+   * was erased before is not among them.
    */
   public List<String> unknownIds() {
     return tree.texts("unknownIds");

@@ -22,7 +22,8 @@ import org.apache.pekko.persistence.query.Sequence;
 
 /**
  * Inspects the replicated journal, controls its projections, and erases entities. Any node of the
- * application can do this, also one that stores nothing. Instances are immutable and thread-safe.
+ * application can do this, even a node that stores no part of the journal. Instances are immutable
+ * and thread-safe.
  *
  * <pre>{@code
  * JournalAdmin.get(system).events("Cart|42", 1, 100).thenAccept(System.out::println);
@@ -54,7 +55,10 @@ public final class JournalAdmin {
     return serving(JournalGroup.of(system));
   }
 
-  /** Starts serving admin requests on this node, and returns an instance that uses it. */
+  /**
+   * Starts serving admin requests on this node, and returns an instance that sends its requests to
+   * this node.
+   */
   @InternalApi
   public static JournalAdmin serving(JournalGroup journal) {
     ActorSystem<?> system = journal.here().system();
@@ -92,7 +96,8 @@ public final class JournalAdmin {
   }
 
   /**
-   * Reads from 1 to 1,000 events of an entity, the oldest first. A running entity is not disturbed.
+   * Reads an entity's events, oldest first. The limit must be from 1 to 1,000. A running entity is
+   * not disturbed.
    */
   public CompletionStage<ItemPage> events(String persistenceId, long fromSequenceNr, int limit) {
     return ask(
@@ -104,7 +109,7 @@ public final class JournalAdmin {
         ItemPage::new);
   }
 
-  /** Reads from 1 to 1,000 snapshots of an entity, the newest first. */
+  /** Reads an entity's snapshots, newest first. The limit must be from 1 to 1,000. */
   public CompletionStage<ItemPage> snapshots(String persistenceId, long maxSequenceNr, int limit) {
     return ask(
         OperatorJob.SNAPSHOTS
@@ -123,8 +128,9 @@ public final class JournalAdmin {
   }
 
   /**
-   * Measures the entity types, and returns the largest first. This reads the whole journal, so
-   * allow enough time. Types beyond the first 1,000 are added up under the name {@code |other}.
+   * Measures how much data each entity type has stored, and returns the largest type first. This
+   * reads the whole journal, so allow enough time. Types beyond the first 1,000 are added up under
+   * the name {@code |other}.
    */
   public CompletionStage<List<TypeSize>> sizes() {
     return ask(
@@ -140,13 +146,13 @@ public final class JournalAdmin {
   /**
    * Returns the offset of the last event with a tag, or {@code NoOffset} if there is none. A
    * projection of any kind has caught up when it has stored this {@code Sequence} or a higher one.
-   * A query from it gets all events that are written afterwards.
+   * A query that starts at this offset gets all events that are written afterwards.
    */
   public CompletionStage<Offset> endOfTag(String tag) {
     return ask(OperatorJob.END.request().with("tag", tag), JournalAdmin::offsetIn);
   }
 
-  /** Like {@link #endOfTag}, for an inclusive range of the slices of an entity type. */
+  /** Like {@link #endOfTag}, but for an entity type's events in an inclusive range of slices. */
   public CompletionStage<Offset> endOfSlices(String entityType, int minSlice, int maxSlice) {
     return ask(
         OperatorJob.END
@@ -174,8 +180,9 @@ public final class JournalAdmin {
    * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
    * its handler has stopped.
    *
-   * <p>The pause is stored but the stage fails if the handler is still working at the timeout, a
-   * node does not answer, or the projection runs nowhere. The call can be repeated.
+   * <p>The stage fails if the handler is still working at the timeout, if a node does not answer,
+   * or if the projection is not running on any node. The pause is stored even in those cases. The
+   * call can be repeated.
    */
   public CompletionStage<Done> pause(String name, String key) {
     return control(OperatorJob.PAUSE.request(), name, key);
@@ -197,7 +204,8 @@ public final class JournalAdmin {
   }
 
   /**
-   * Lets a projection continue after another offset. A paused one stays paused.
+   * Changes a projection's offset, so that it continues after the given one. A paused projection
+   * stays paused.
    *
    * @param offset {@code NoOffset} for the beginning, or a {@code Sequence} of this journal
    */
@@ -219,8 +227,8 @@ public final class JournalAdmin {
   /**
    * Deletes the events, snapshots and durable states of up to 1,000 ids, and waits until their
    * bytes have left the stores and logs of all members. Sharded entities whose persistence id is
-   * {@code type|id} are stopped; stop others first. It also works in a full journal, and can be
-   * repeated.
+   * {@code type|id} are stopped automatically. Stop any other entities yourself before the call.
+   * Erasing also works when the journal is full, and can be repeated.
    *
    * @param wait the timeout for this call. Each member rewrites the whole store of each affected
    *     partition, so allow enough time, and pass many ids at once

@@ -18,7 +18,7 @@ public final class JournalStorage extends JournalValue {
     return tree.trees("partitions").stream().map(PartitionStorage::new).toList();
   }
 
-  /** Returns the nodes with a data directory that have answered. */
+  /** Returns the nodes that have a data directory and have answered. */
   public List<NodeStorage> nodes() {
     return tree.trees("nodes").stream().map(NodeStorage::new).toList();
   }

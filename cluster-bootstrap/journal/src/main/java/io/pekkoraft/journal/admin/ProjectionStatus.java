@@ -48,8 +48,8 @@ public final class ProjectionStatus extends JournalValue {
   }
 
   /**
-   * Returns whether the projection has failed on its current event, or has been failing or waiting
-   * for its handler for 30 seconds.
+   * Returns whether the projection is stuck. It is stuck if it has failed on its current event, if
+   * it has kept failing for 30 seconds, or if it has waited that long for its handler.
    */
   public boolean isStuck() {
     return tree.flag("stuck");

@@ -34,7 +34,8 @@ public final class StoredItem extends JournalValue {
   }
 
   /**
-   * Returns the class name, or the manifest if the item cannot be deserialized or its JSON is cut.
+   * Returns the class name, or the manifest if the item cannot be deserialized or its JSON is
+   * truncated.
    */
   public String type() {
     return tree.text("type");

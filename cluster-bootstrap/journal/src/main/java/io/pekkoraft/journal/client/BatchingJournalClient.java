@@ -67,8 +67,8 @@ public final class BatchingJournalClient implements JournalClient {
     this.link = new GroupLink(group, time, ClientScheduler.of(system), settings.timeout(), seen);
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
-    // The watch times out regularly in an idle journal. It has its own reader, so that
-    // failures() does not count those timeouts.
+    // The reads of the TopicWatch time out regularly in an idle journal. It has its own reader, so
+    // that failures() does not count those timeouts.
     this.news = new TopicWatch(link, new PageReader(link));
     this.closes = new CloseSender(link, sender);
   }
@@ -107,8 +107,8 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
     boolean asOwner = settings.fenceByRecovery();
-    // The first step only reads the highest sequence number, which limits the deletion.
-    // Otherwise a delayed duplicate of the deletion could delete newer events.
+    // The first step only reads the highest sequence number, and the later steps delete no further
+    // than that number. Otherwise a delayed duplicate of the deletion could delete newer events.
     return change(
         Kind.DELETION,
         id,
@@ -177,9 +177,10 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   /**
-   * Clears the id's owner if {@code fence-by-recovery} is off. An owner left from when the setting
-   * was on would cause snapshot changes to be rejected. Snapshot operations have no flag to ignore
-   * the owner, so an empty event deletion is sent first to clear it.
+   * Clears the id's owner if {@code fence-by-recovery} is off. The owner is the process that last
+   * opened the id while the setting was on, and snapshot changes from any other process would be
+   * rejected. Snapshot operations have no flag to ignore the owner. So this method first sends a
+   * {@code DeleteEvents} that deletes nothing but clears the owner.
    */
   private void endOwnership(String id) {
     if (!settings.fenceByRecovery()) {

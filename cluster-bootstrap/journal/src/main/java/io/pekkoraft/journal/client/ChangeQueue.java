@@ -61,7 +61,10 @@ final class ChangeQueue {
     }
   }
 
-  /** Takes ready changes of one epoch that fit into a command, leaving room for a {@code Close}. */
+  /**
+   * Takes as many ready changes of one epoch as fit into a command. It leaves room for a {@code
+   * Close} operation, which the sender may add to advance the partition's clock.
+   */
   List<PendingChange> takeBatch(int maxBytes) {
     List<PendingChange> batch = new ArrayList<>();
     long size = 0;
@@ -104,7 +107,10 @@ final class ChangeQueue {
     ready.add(change);
   }
 
-  /** Ends a change. It keeps its place in its lane until it is taken or {@link #release}d. */
+  /**
+   * Ends a change. It keeps its place in its lane until {@link #takeBatch} reaches it or {@link
+   * #release} is called for it.
+   */
   void end(PendingChange change) {
     all.remove(change);
     bytes -= change.operation.length;

@@ -21,15 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Batches changes into commands, and retries each change until its result is known or its deadline
- * has passed. Unless too many commands are in flight, a change is sent as soon as the caller has
- * finished its current burst of requests. So batches grow under load, and add no latency otherwise.
+ * has passed. A change is sent as soon as the caller has finished its current burst (the requests
+ * that it makes in quick succession), unless too many commands are in flight. So batches grow under
+ * load, and batching adds no latency when the load is light.
  *
  * <p>A member's thread may handle the outcome of a command and send the next one, so nothing here
- * may block or call the application. The lock is never held while the group is called or a result
- * is completed.
+ * may block or call the application. This class never holds its lock while it calls the group or
+ * completes a result.
  */
 final class ChangeSender {
-  /** How often deadlines are checked while there are changes, and the longest wait for a burst. */
+  /**
+   * How often deadlines are checked while changes are pending. It is also the longest time that a
+   * change waits for the end of its burst.
+   */
   private static final Duration TICK = Duration.ofMillis(100);
 
   /**
@@ -86,7 +90,7 @@ final class ChangeSender {
   }
 
   /**
-   * Returns a stage with the value of the change's last result.
+   * Submits a change, and returns a stage with the value that its last operation returns.
    *
    * @param snapshotBytes the size of the snapshot that {@code steps} holds, or 0
    */
@@ -137,7 +141,8 @@ final class ChangeSender {
     boolean hasEnough;
     synchronized (this) {
       GroupEpoch epoch = link.epoch(); // read first, so that count > epoch.firstCount()
-      long count = link.nextCount(); // under the lock, so that counts grow within a lane
+      long count =
+          link.nextCount(); // under the lock, so that an id's changes are queued in count order
       change = new PendingChange(kind, id, epoch, snapshotBytes, value -> steps.make(count, value));
       JournalRequestException refusal =
           isSuccessor && epoch.mayBeOutdated(change.lane)
@@ -206,7 +211,8 @@ final class ChangeSender {
     // does not.
     boolean isSnapshot = change.kind == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
-    // A Close is exempt from the limit: queries wait for it, and only one is pending at a time.
+    // A Close, which advances the partition's clock, is exempt from the limit: queries wait for it,
+    // and only one is pending at a time.
     boolean isClose = change.kind == PendingChange.Kind.CLOCK;
     if (!isClose && !queue.isEmpty() && queue.bytes() + bytes > limit) {
       return ChangeFailures.of(
@@ -260,9 +266,9 @@ final class ChangeSender {
   }
 
   /**
-   * Returns whether to prepend a {@code Close} that advances the partition to the {@link
-   * SeenClock}. A command that changes the migration lock gets no {@code Close}, because no clock
-   * may advance until an import has locked all partitions.
+   * Returns whether to prepend a {@code Close} operation, which advances the partition's clock to
+   * the {@link SeenClock}. A command that changes the migration lock gets no {@code Close}, because
+   * no clock may advance until an import has locked all partitions.
    */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
@@ -372,7 +378,10 @@ final class ChangeSender {
         || (kind == PendingChange.Kind.EVENTS && !settings.fenceByRecovery());
   }
 
-  /** Fails a change whose command returned no results, or returns false if it should be retried. */
+  /**
+   * Handles a change whose command returned no results. Returns false if the change should be
+   * retried, and otherwise fails it.
+   */
   private boolean refused(PendingChange change, Outcome outcome, EndedChanges completions) {
     if (!outcome.isAnswered() && GroupLink.retries(Refusal.of(outcome))) {
       change.mayBeDone |= outcome.mayBeDone();

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * queries of this process. Requests are merged, so that at most one is in flight and at most one is
  * sent every 20 ms. Thread-safe.
  *
- * <p>A query that merges partitions can emit an event only when no partition can still store an
- * earlier one. Advancing the clocks guarantees that, without relying on synchronized system clocks.
+ * <p>A query that merges partitions may emit an event only when it is certain that every partition
+ * will store only later events from then on. Advancing the clocks guarantees that, without relying
+ * on synchronized system clocks.
  */
 final class CloseSender {
   private static final Duration INTERVAL = Duration.ofMillis(20);
@@ -21,7 +22,10 @@ final class CloseSender {
   private final GroupLink link;
   private final ChangeSender sender;
 
-  /** The latest command, until it is answered and the interval is over. */
+  /**
+   * The latest request that was sent. It is cleared when it has been answered and {@link #INTERVAL}
+   * has passed.
+   */
   private @Nullable Round sent;
 
   private @Nullable Round waiting;
@@ -31,7 +35,10 @@ final class CloseSender {
     this.sender = sender;
   }
 
-  /** Cancelling the result does not affect other callers. */
+  /**
+   * Advances the partition's clock to the given time. Cancelling the result does not affect other
+   * callers.
+   */
   CompletableFuture<Void> close(long micros) {
     Round round = new Round(micros, new CompletableFuture<>());
     synchronized (this) {

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Polls a partition until it reaches a condition. The result is false after a timeout. */
+/**
+ * Polls a partition until its {@link PartitionCondition} shows the awaited state. The result is
+ * false after a timeout.
+ */
 public final class ConditionWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
 

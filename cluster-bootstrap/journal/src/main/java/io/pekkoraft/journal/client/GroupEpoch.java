@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class GroupEpoch {
   /**
-   * The maximum size of {@link #known}. If an id is evicted, its next write fails, and the entity
-   * has to recover again.
+   * The maximum size of {@link #known}. If an id is evicted from that set, its next write fails,
+   * and the entity has to recover again.
    */
   private static final int MAX_KNOWN = 100_000;
 

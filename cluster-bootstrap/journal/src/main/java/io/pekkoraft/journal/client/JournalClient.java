@@ -26,17 +26,18 @@ import java.util.function.Function;
  * Reads and writes one partition of the replicated journal. It is thread-safe.
  *
  * <p>Every request is retried through elections until its deadline, and takes effect at most once.
- * A stage fails with a {@link JournalRequestException}, also for an invalid argument. Callbacks
- * must not block, because one thread completes all requests of a command. For {@link #write}, that
- * can be a thread of a member, so its callbacks must not call the application either.
+ * Every failure, even an invalid argument, is reported as a stage that fails with a {@link
+ * JournalRequestException}. Callbacks must not block, because one thread completes all requests of
+ * a command. The callbacks of {@link #write} can run on a member's thread, so they must not call
+ * the application either.
  *
  * <p>For one persistence id, the calls of {@link #open}, {@link #write} and {@link #deleteTo} take
  * effect in the order in which they were made, each in a round trip of its own. The same holds
  * among the changes of snapshots, and among the changes of durable state. {@link #loadSnapshot} and
  * {@link #getState} wait for the id's pending snapshot changes and state changes, respectively.
  *
- * <p>Once the client has seen the epoch change, it can change the snapshots of an id or delete its
- * events only after it has opened or written that id again.
+ * <p>After the client has switched to a new epoch, it must open or write an id again before it can
+ * change that id's snapshots or delete its events.
  */
 public interface JournalClient extends AutoCloseable {
 
@@ -55,8 +56,8 @@ public interface JournalClient extends AutoCloseable {
   /**
    * Stores all of the events or none. Their sequence numbers have to grow, and may have gaps.
    *
-   * @param follows the highest sequence number that is stored. It is not checked for an id that
-   *     never had events
+   * @param follows the number that the caller expects to be the id's highest stored sequence
+   *     number. It is not checked for an id that never had events
    */
   default CompletionStage<Void> write(
       String persistenceId, long follows, List<EntityEvent> events) {
@@ -73,8 +74,8 @@ public interface JournalClient extends AutoCloseable {
       String persistenceId, long follows, List<EntityEvent> events, Executor afterBurst);
 
   /**
-   * Returns the limit on the payloads of one write. A write certainly fits into a command if its
-   * {@link EntityEvent#sizeBound}s add up to at most this.
+   * Returns the limit on the payloads of one write. A write certainly fits into a command if the
+   * {@link EntityEvent#sizeBound} values of its events add up to at most this limit.
    */
   int maxWriteBytes();
 
@@ -82,8 +83,8 @@ public interface JournalClient extends AutoCloseable {
   int maxEncodedWriteBytes();
 
   /**
-   * Deletes the events up to and including a number. The highest sequence number is kept. It fails
-   * if another process owns the id.
+   * Deletes the events up to and including a sequence number. The journal still remembers the id's
+   * highest sequence number. The request fails if another process owns the id.
    */
   CompletionStage<Void> deleteTo(String persistenceId, long sequenceNr);
 
@@ -107,7 +108,8 @@ public interface JournalClient extends AutoCloseable {
    * Stores a durable state.
    *
    * @param revision the stored revision plus one. If the id has no state, any positive revision is
-   *     accepted; but only 1 once the client has seen the epoch change
+   *     accepted. After the client has switched to a new epoch, only revision 1 is accepted for
+   *     such an id
    * @param tag the tag, or an empty string
    */
   CompletionStage<Void> upsertState(
@@ -121,7 +123,10 @@ public interface JournalClient extends AutoCloseable {
    */
   CompletionStage<Void> deleteState(String persistenceId, long revision);
 
-  /** Reads at most {@code max} events with {@code after < stamp <= upTo}. */
+  /**
+   * Reads at most {@code max} events with {@code after < stamp <= upTo}. A stamp is the position of
+   * an event or state change in the journal.
+   */
   CompletionStage<JournalPage<StampedEvent>> events(
       StampSelection selection, long after, long upTo, int max, ReadConsistency consistency);
 
@@ -151,7 +156,7 @@ public interface JournalClient extends AutoCloseable {
    * share one request to the group.
    *
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
-   *     you no longer wait
+   *     you no longer need it
    */
   CompletableFuture<Void> awaitWrite(Topic topic, long index, long epoch);
 
@@ -164,7 +169,9 @@ public interface JournalClient extends AutoCloseable {
   /** Sends an import or export operation. Operations for the same id keep their order. */
   CompletionStage<Void> migrate(MigrationOperation operation);
 
-  /** Reads the partition's condition. The page is empty in state machine version 1. */
+  /**
+   * Reads the partition's {@link PartitionCondition}. The page is empty in state machine version 1.
+   */
   CompletionStage<JournalPage<PartitionCondition>> condition();
 
   /** Sends any query. The read is linearizable. */
@@ -176,7 +183,7 @@ public interface JournalClient extends AutoCloseable {
   /** Returns whether this client has ever queued a change. */
   boolean hasTriedToWrite();
 
-  /** Returns how many changes and reads have failed for a reason. */
+  /** Returns how many changes and reads have failed for the given reason. */
   long failures(JournalRequestException.Reason reason);
 
   /** Fails all pending changes and waiters, and all later requests. Leaves the group open. */

@@ -8,8 +8,10 @@ import java.util.List;
  * The settings of a {@link JournalClient}.
  *
  * @param timeout how long a request, or each step of a multi-step request, is retried
- * @param maxCommandBytes the size of the largest command, unless it is a single write of events
- * @param maxEventsCommandBytes the size of the largest command that the group accepts
+ * @param maxCommandBytes the maximum size of a command. A command that consists of a single write
+ *     of events may be larger
+ * @param maxEventsCommandBytes the maximum size of a command that consists of a single write of
+ *     events. It is the largest size that the group accepts
  * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail.
  *     Snapshot changes fail at half of this limit. A new snapshot is also rejected while the
  *     snapshots being saved add up to this size
@@ -50,7 +52,10 @@ public record JournalClientSettings(
         fenceByRecovery);
   }
 
-  /** Returns the defaults for all other settings. */
+  /**
+   * Creates settings with the given timeout and command size, and with defaults for everything
+   * else.
+   */
   public static JournalClientSettings of(Duration timeout, int maxCommandBytes) {
     return new JournalClientSettings(timeout, maxCommandBytes, 64L << 20, 2, true);
   }

@@ -64,7 +64,10 @@ public final class JournalClients implements AutoCloseable {
     return (clients.indexOf(partition) + 1) * (Stamps.SLICES / clients.size()) - 1;
   }
 
-  /** Reads the highest stamp that any partition has reached. The reads are linearizable. */
+  /**
+   * Reads the highest {@linkplain Stamps stamp} (position in the journal) that any partition has
+   * reached. The reads are linearizable.
+   */
   public CompletionStage<Long> lastStamp() {
     CompletionStage<Long> highest = CompletableFuture.completedFuture(0L);
     for (JournalClient client : clients) {

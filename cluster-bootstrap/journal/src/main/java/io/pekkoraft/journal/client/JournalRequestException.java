@@ -10,7 +10,10 @@ public final class JournalRequestException extends RuntimeException {
   public enum Reason {
     /** The sequence number or the revision does not follow the stored one. */
     CONFLICT,
-    /** The id was opened again, or the journal was restored, after this entity had recovered. */
+    /**
+     * Since this entity recovered, another writer has opened its persistence id, or the journal has
+     * been restored.
+     */
     FENCED,
     /** An import or an export has locked the journal. */
     LOCKED,

@@ -53,7 +53,10 @@ final class PageReader {
     return new Read<>(bytes, bytes, consistency, item).begin(epoch);
   }
 
-  /** Reads a page, and falls back to {@code forOlder} if an older member rejects the query. */
+  /**
+   * Reads a page, and falls back to {@code forOlder} if a member that runs an older release rejects
+   * the query.
+   */
   <T> CompletableFuture<JournalPage<T>> read(
       GroupEpoch epoch,
       PageQuery query,

@@ -7,8 +7,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that has not ended yet. It takes one operation, or several in turn if the group answers
- * {@code CONTINUE}. The {@link ChangeQueue} guards its fields.
+ * A requested change to the journal that has not succeeded or failed yet. It needs one operation,
+ * or several in a row if the group answers {@code CONTINUE}. The {@link ChangeQueue} guards its
+ * fields.
  */
 final class PendingChange {
 
@@ -25,7 +26,8 @@ final class PendingChange {
   record Lane(Kind kind, String persistenceId) {
     /**
      * Returns the lane for a change. Deletions share the lane of events, so that they cannot delete
-     * a later write. Lock changes share it too, which keeps them in order with the import.
+     * a later write. Changes to the migration lock use that lane too, which keeps them in order
+     * with the operations of an import.
      */
     static Lane of(Kind kind, String persistenceId) {
       return new Lane(
@@ -88,7 +90,10 @@ final class PendingChange {
     deadline = newDeadline;
   }
 
-  /** Releases the payload, because an ended change can stay in its lane behind a slow one. */
+  /**
+   * Marks the change as ended, and frees its payload at once, because an ended change can stay in
+   * its lane behind a slow one.
+   */
   void end() {
     hasEnded = true;
     operation = new byte[0];

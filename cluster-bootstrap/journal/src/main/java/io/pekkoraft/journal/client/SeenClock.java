@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest clock value that this process has seen in any partition. With several partitions, each
+ * The latest clock value that this process has seen in any partition of the journal. Each partition
+ * has a clock, which determines the order of its events in queries. With several partitions, each
  * command first advances its partition's clock to this value. So in queries, a write is ordered
  * after everything that its process has written or read before, regardless of clock skew.
  * Thread-safe.
@@ -25,7 +26,10 @@ final class SeenClock {
   private final boolean spansPartitions;
   private final AtomicLong micros = new AtomicLong();
 
-  /** When to warn if this node's time is still ahead, or 0 if it is not ahead. */
+  /**
+   * The time at which a warning is due if this node's time is then still ahead of the journal's
+   * clock. It is 0 while this node's time is not ahead.
+   */
   private final AtomicLong warnAt = new AtomicLong();
 
   SeenClock(int partitions) {

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wakes the live queries of a process when their {@link Topic} is written. All waiting queries
- * share one long-polling read. The group answers that read after applying its next entry, and
- * returns the topics written since the previous answer. Thread-safe.
+ * share one long-polling read. The group replies to this read after it has applied its next entry.
+ * The answer lists the topics that were written since the previous answer. Thread-safe.
  *
  * <p>No write is missed: each answer starts at the log index where the previous one ended, and a
  * new waiter is first checked against the earlier answers. If the writes in some index range are
- * unknown, all waiters that may have missed one are woken.
+ * unknown, all waiters that may have missed such a write are woken.
  */
 final class TopicWatch {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
@@ -111,7 +111,8 @@ final class TopicWatch {
       }
     }
     long soon = link.deadlineAfter(AFTER_FAILURE);
-    // A 0.3.0 member rejects WritesAfter. Its answer to the fallback query wakes all waiters.
+    // A member that runs release 0.3.0 rejects WritesAfter. The fallback query is sent instead, and
+    // its answer wakes all waiters.
     var unused =
         reader
             .read(
@@ -161,8 +162,8 @@ final class TopicWatch {
   }
 
   /**
-   * Starts the next read. Only a quick failure delays it, since timeouts are normal in an idle
-   * journal.
+   * Starts the next read. It is delayed only if the previous read failed quickly. A read that timed
+   * out needs no delay, because timeouts are normal in an idle journal.
    */
   private void afterRead(boolean hasFailedQuickly) {
     if (hasFailedQuickly) {

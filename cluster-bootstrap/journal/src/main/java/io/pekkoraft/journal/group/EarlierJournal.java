@@ -29,8 +29,8 @@ final class EarlierJournal {
 
   /**
    * Searches the directory of scheduled backups, and returns a description of a backup of the
-   * journal. If none is found, describes an unreadable entry that could be one, or returns an empty
-   * string. Blocks.
+   * journal. If no backup is found, the result describes an unreadable directory entry that could
+   * be a backup. If there is no such entry either, the result is empty. This method blocks.
    */
   static String backup(Config config, String journal) {
     BackupSchedule.Settings schedule = BackupSchedule.Settings.of(config);

@@ -10,15 +10,17 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * Notices when several entities keep failing in this process's serializers or event adapters, which
- * a {@link WorkTrial} does not use. Thread-safe.
+ * Notices when several entities keep failing in this process's serializers or event adapters. A
+ * {@link WorkTrial}, which tests whether a partition can be used, cannot detect this, because it
+ * uses neither. Thread-safe.
  *
- * <p>The finding does not affect readiness, because the same code or data may fail on every node.
+ * <p>Such failures do not affect the node's readiness, because the same code or data may fail on
+ * every node.
  */
 public final class FailingEntities implements Extension {
   private static final int SEVERAL = 3;
 
-  /** A shorter burst of failures is not reported. */
+  /** Failures are reported only if they go on for at least this long. */
   private static final long LASTING_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** Failures are remembered for longer than the usual backoff between an entity's restarts. */
@@ -48,7 +50,7 @@ public final class FailingEntities implements Extension {
     return ID.apply(system);
   }
 
-  /** Notes the entity if the conversion of its data fails, and returns the same future. */
+  /** Records a failure of the entity if {@code conversion} fails, and returns the same future. */
   public <T> CompletableFuture<T> watch(String id, CompletableFuture<T> conversion) {
     if (!conversion.isDone() || conversion.isCompletedExceptionally()) {
       var unused =
@@ -75,7 +77,10 @@ public final class FailingEntities implements Extension {
     }
   }
 
-  /** Describes the finding, or returns an empty string if there is none. */
+  /**
+   * Returns a description of the problem if several entities keep failing, and otherwise an empty
+   * string.
+   */
   synchronized String obstacle() {
     forgetOld(time.monotonicNanos());
     return failedAtNanos.size() == SEVERAL && lastNanos - firstNanos >= LASTING_NANOS

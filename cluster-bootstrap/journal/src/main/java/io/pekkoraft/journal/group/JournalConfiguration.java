@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * @param client the settings of each partition's client
  * @param storageProvider the class that opens the data directory
  * @param placement null if every member stores every partition
- * @param allowedVersion the newest version of the state machine that a leader here may activate
+ * @param allowedVersion the newest version of the state machine that this process may activate when
+ *     it leads
  */
 public record JournalConfiguration(
     Partitioning partitioning,
@@ -67,7 +68,7 @@ public record JournalConfiguration(
     }
   }
 
-  /** RocksDB needs real files. On a simulated disk, a store in the heap takes its place. */
+  /** RocksDB needs real files. On a simulated disk, an in-memory store is used instead. */
   public boolean usesRocksDb() {
     return storageProvider.equals(DirectoryStorageProvider.class.getName());
   }
@@ -109,7 +110,10 @@ public record JournalConfiguration(
         allowedVersion(all));
   }
 
-  /** The hold has no setting of its own, because an older release would refuse an unknown key. */
+  /**
+   * Returns 1 if the operator has turned version 2 off in {@code pekko-raft.without-features}. This
+   * choice has no setting of its own, because an older release would refuse an unknown key.
+   */
   private static int allowedVersion(Config all) {
     boolean isHeld = all.getStringList("pekko-raft.without-features").contains("journal-2");
     return isHeld ? 1 : JournalMachine.NEWEST_VERSION;
