@@ -23,8 +23,8 @@ import java.util.Map;
 /**
  * Sends the requests of a remote client, and completes them with the members' answers. Commands,
  * linearizable reads and lease reads go to the leader; other reads go where {@link WeakReads} says.
- * A request waits here while there is no such member, or no room in the {@link SendWindow}. Used by
- * one actor.
+ * A request waits here while no suitable member is available or the {@link SendWindow} is full.
+ * Used by one actor.
  */
 final class RequestSender {
   private static final int MAX_MESSAGE_BYTES = 256 << 10;
@@ -32,7 +32,10 @@ final class RequestSender {
   /** The largest command that fits into a message. Members may have a lower limit. */
   private static final int MAX_COMMAND_BYTES = Transport.MAX_BYTES - (4 << 10);
 
-  /** A request is considered lost once its member has reported it as unknown this many times. */
+  /**
+   * A request is considered lost once the member to which it was sent has reported this many times
+   * that it does not know the request.
+   */
   private static final int TIMES_UNTIL_LOST = 3;
 
   private final RequestQueue queue;
@@ -162,7 +165,10 @@ final class RequestSender {
     }
   }
 
-  /** Completes a request. A success is discarded if the epoch has changed since it was sent. */
+  /**
+   * Completes a request. A successful outcome is discarded if the epoch has changed since the
+   * request was sent.
+   */
   private void end(RemoteMember from, long id, SentRequest sent, Outcome outcome) {
     forget(from, id, sent);
     if (outcome.isAnswered() && group.hasLeft(sent.epoch)) {
@@ -183,7 +189,7 @@ final class RequestSender {
     }
   }
 
-  /** Gives up all requests that were sent to a member that is lost. */
+  /** Gives up all requests that were sent to this member, because contact with it is lost. */
   void giveUpAll(RemoteMember member, String why) {
     List<SentRequest> lost = List.copyOf(member.sent.values());
     member.sent.clear();

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The unanswered requests of a {@link RequestQueue}, and their deadlines. Each request occupies one
- * of a limited number of slots, and holds one of the process's credits. Only occupied slots take
- * heap. Thread-safe.
+ * of a limited number of slots, and holds one of the {@link RequestCredits} that limit the requests
+ * of the whole process. Only occupied slots use memory. Thread-safe.
  */
 final class RequestSlots {
   /** Returned by {@link #reserve} if all slots are occupied, or no credit is left. */
@@ -29,7 +29,7 @@ final class RequestSlots {
   private final RequestCredits.Account credits;
   private final Runnable onEarlierDeadline;
 
-  /** No unanswered request has an earlier deadline. */
+  /** A lower bound on the deadlines of all unanswered requests. */
   private final AtomicLong earliestDeadline = new AtomicLong(Long.MAX_VALUE);
 
   RequestSlots(int capacity, RequestCredits.Account credits, Runnable onEarlierDeadline) {
@@ -103,8 +103,8 @@ final class RequestSlots {
   }
 
   /**
-   * Answers every request whose deadline has passed. The slots are scanned only if there may be
-   * one: most requests are answered long before their deadline.
+   * Answers every request whose deadline has passed. The slots are scanned only if a request may be
+   * overdue, because most requests are answered long before their deadline.
    *
    * @return whether any request was overdue
    */

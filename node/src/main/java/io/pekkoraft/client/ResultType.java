@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one piece of code handle the failures of commands and of reads, whose results have different
+ * Lets the same code handle failed commands and failed reads, although their results have different
  * types.
  *
  * @param <R> the type of the result

@@ -30,7 +30,10 @@ abstract class RetriedRequest<R> {
   private final Duration timeout;
   private final long deadlineNanos;
 
-  /** Why the outcome of an earlier attempt is unknown; null if none can have taken effect. */
+  /**
+   * The reason why an earlier attempt's outcome is unknown, or null if no earlier attempt can have
+   * taken effect.
+   */
   private volatile @Nullable String doubt;
 
   /** How the latest attempt failed; null while it is under way. */
@@ -76,8 +79,9 @@ abstract class RetriedRequest<R> {
     if (answer.isDone()) {
       return;
     }
-    // Clear this before reading the clock. If the deadline timer has already reported the previous
-    // failure, the clock then shows no time left, and this attempt sends nothing.
+    // Clear the latest failure before reading the clock. A subclass may have a timer that reports
+    // that failure to the caller at the deadline. If it has done so, the clock shows no time left,
+    // so this attempt sends nothing.
     latest = null;
     long nowNanos = clock.getAsLong();
     long leftNanos = Math.max(0, deadlineNanos - nowNanos);
@@ -87,7 +91,7 @@ abstract class RetriedRequest<R> {
     failWith(attempt.apply(left).thenAccept(this::answered));
   }
 
-  /** If this step of the request ends with an exception, so does the request. */
+  /** Completes the request exceptionally if the given step fails. */
   final void failWith(CompletionStage<Void> step) {
     var unused =
         step.exceptionally(

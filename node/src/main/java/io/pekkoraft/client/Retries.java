@@ -34,7 +34,7 @@ public final class Retries {
   }
 
   /**
-   * Retries while there is no leader, or no group yet, and after no other failure.
+   * Retries only while there is no leader or the group does not exist yet.
    *
    * @param sleep yields true after the given time, or false if the process is shutting down
    */
@@ -48,7 +48,8 @@ public final class Retries {
    * Retries an idempotent change. It is retried even if the member has failed, because a failed
    * member may rejoin the group as a new member.
    *
-   * @param firstAttempt how long the first attempt may take if there is time for another
+   * @param firstAttempt the timeout of the first attempt, if that leaves enough time for a second
+   *     attempt
    * @param sleep as for {@link #untilLed}
    */
   public static Retries idempotent(

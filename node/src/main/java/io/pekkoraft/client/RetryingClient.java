@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetryingClient {
   /**
-   * How often the pause after {@code Overloaded} may double. The client backs off because each
-   * refusal may cost a log entry.
+   * How many times the pause after an {@code Overloaded} outcome may double. The client backs off
+   * because each refusal may cost a log entry.
    */
   private static final int MAX_DOUBLINGS = 3;
 
@@ -38,7 +38,7 @@ public final class RetryingClient {
 
   /**
    * @param maxRequests the limit on pending commands per session. A value below {@link
-   *     SessionTable#MAX_ANSWERS} is raised to that
+   *     SessionTable#MAX_ANSWERS} is raised to that minimum
    */
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel, int maxRequests) {
     this.maxPerSession = Math.max(maxRequests, SessionTable.MAX_ANSWERS);
@@ -101,13 +101,19 @@ public final class RetryingClient {
     return maxPerSession;
   }
 
-  /** Counts a request in a session's backlog as paused until the stage completes. */
+  /**
+   * Counts one more request as paused until the stage completes. A session calls this for a request
+   * that must wait in its backlog.
+   */
   void pauseUntil(CompletionStage<?> end) {
     paused.incrementAndGet();
     var unused = end.whenComplete((any, failure) -> paused.decrementAndGet());
   }
 
-  /** Whether a request waits for its next attempt. The channel does not know such requests. */
+  /**
+   * Whether any request is waiting for its next attempt. The channel does not know about such
+   * requests.
+   */
   boolean hasPausedRequests() {
     return paused.get() > 0;
   }
@@ -179,7 +185,7 @@ public final class RetryingClient {
 
     @Override
     void attemptAfter(Duration pause) {
-      if (!hasDeadlineTimer) { // the scheduler may shut down during a pause
+      if (!hasDeadlineTimer) { // ends the request even if the scheduler shuts down in a pause
         hasDeadlineTimer = true;
         scheduler.completeAfter(answer, Duration.ofNanos(leftNanos()), this::failureOfAll);
       }

@@ -8,14 +8,16 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A request that a remote client has sent to a member, until the whole answer has arrived. */
+/**
+ * Tracks a request that a remote client has sent to a member, until the whole answer has arrived.
+ */
 final class SentRequest {
   final ClientRequest request;
 
   /** The request's size in the message. */
   final int bytes;
 
-  /** The polling round in which the request was sent. */
+  /** The client polls the members in numbered rounds. The request was sent during this round. */
   final long round;
 
   /** The epoch in which the request was sent, or 0 if the members report none. */

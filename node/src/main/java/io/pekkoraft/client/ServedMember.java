@@ -17,7 +17,8 @@ public interface ServedMember {
   /**
    * Asks the member for its view of the group.
    *
-   * @param replyTo may be called from any thread. The caller fills in the view's unknown requests
+   * @param replyTo may be called from any thread. The view that it receives lists no unknown
+   *     request ids; the caller of this method adds them
    */
   void look(Consumer<ClientMessage.View> replyTo);
 }

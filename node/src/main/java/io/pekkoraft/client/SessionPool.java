@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionPool<S extends RaftSession> {
   /**
-   * The pending commands per session. This is half of what the group allows, so that one late
-   * answer does not hold up later commands.
+   * The maximum number of pending commands per session. It is half of the group's limit, so that
+   * one late answer does not hold up later commands.
    */
   private static final int COMMANDS_PER_SESSION = SessionTable.MAX_ANSWERS / 2;
 

@@ -53,7 +53,10 @@ final class SessionWindow {
     return number - firstUnanswered() < width;
   }
 
-  /** Returns a future for a held command. {@link #answered} releases it once it may be sent. */
+  /**
+   * Returns the future on which a command waits until it may be sent. {@link #answered} returns
+   * that future when the wait is over.
+   */
   CompletableFuture<Void> turn(long number) {
     return held.computeIfAbsent(number, first -> new CompletableFuture<>());
   }
@@ -69,7 +72,7 @@ final class SessionWindow {
   /**
    * Records that a command has ended and will not be retried.
    *
-   * @return the futures of the held commands that may now be sent; the caller completes them
+   * @return the futures of the waiting commands that may now be sent; the caller completes them
    */
   List<CompletableFuture<Void>> answered(long number) {
     unanswered.remove(number);

@@ -7,8 +7,8 @@
  * <p>A {@link io.pekkoraft.client.RemoteClient} serves a process without a member: its {@link
  * io.pekkoraft.client.RemoteClientActor} sends the requests to the {@link
  * io.pekkoraft.client.ClientEndpoint} of another process. {@link io.pekkoraft.client.Clients}
- * routes the messages of both. A {@link io.pekkoraft.client.GroupRoute} chooses between the local
- * member and a remote client.
+ * routes incoming messages to these two kinds of receiver. A {@link io.pekkoraft.client.GroupRoute}
+ * chooses between the local member and a remote client.
  */
 @InternalApi
 @NullMarked

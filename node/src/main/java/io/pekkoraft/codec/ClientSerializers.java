@@ -46,8 +46,8 @@ final class ClientSerializers {
 
   /**
    * Layout: group, request count, requests, {@link Traces}, epoch. A request has its id (as a delta
-   * from the previous id), kind, age or index (for reads that need one), remaining timeout, and
-   * command.
+   * from the previous id), kind, maximum age or minimum index (for reads that have such a bound),
+   * remaining timeout, and command.
    */
   static final class OfRequests extends MessageSerializer<Requests> {
     @Override
@@ -83,7 +83,7 @@ final class ClientSerializers {
       }
     }
 
-    /** Caps the age at one year, which is effectively unlimited. */
+    /** Caps a read's maximum age at one year, which is effectively unlimited. */
     private static long nanos(Duration age) {
       return (age.compareTo(LONGEST) < 0 ? age : LONGEST).toNanos();
     }
@@ -202,8 +202,8 @@ final class ClientSerializers {
   }
 
   /**
-   * Layout: term, commit index, leader's address, reason, member count, member addresses, unknown
-   * request ids, epoch.
+   * Layout: term, commit index, leader's address, reason why no leader is available, member count,
+   * member addresses, unknown request ids, epoch.
    */
   static final class OfView extends MessageSerializer<View> {
     @Override

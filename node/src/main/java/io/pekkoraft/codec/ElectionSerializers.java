@@ -37,7 +37,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Layout: term, round, verdict (1 byte). */
+  /** Layout: term, round, {@link VoteVerdict} (1 byte). */
   static final class OfPreVoteReply extends MessageSerializer<PreVoteReply> {
     @Override
     void write(Output output, PreVoteReply reply) {
@@ -71,7 +71,10 @@ final class ElectionSerializers {
     }
   }
 
-  /** Layout: term, transfer id, last log position, duration of the leases. */
+  /**
+   * Layout: term, transfer id, last log position, and how much longer the leases that depend on the
+   * old leader may last.
+   */
   static final class OfTimeoutNow extends MessageSerializer<TimeoutNow> {
     @Override
     void write(Output output, TimeoutNow now) {
@@ -90,7 +93,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Layout: term, verdict (1 byte). */
+  /** Layout: term, {@link VoteVerdict} (1 byte). */
   static final class OfVoteReply extends MessageSerializer<VoteReply> {
     @Override
     void write(Output output, VoteReply reply) {

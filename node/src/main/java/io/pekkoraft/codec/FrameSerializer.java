@@ -42,7 +42,7 @@ public abstract class FrameSerializer extends SerializerWithStringManifest {
 
   /** Returns the exception that {@link #write} throws for a value of an unsupported type. */
   protected final IllegalArgumentException notOne(Object value) {
-    return new IllegalArgumentException("no " + description + ": " + value.getClass());
+    return new IllegalArgumentException("not a valid " + description + ": " + value.getClass());
   }
 
   @Override

@@ -12,10 +12,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a {@link Header}. The layout is its length in bytes (varint), five 8-byte numbers
- * (group incarnation, the sender's incarnation and boot id, the receiver's incarnation and boot
- * id), four names (cluster, group, sender, receiver), and the sender's feature bits (varint).
- * Further bytes within that length are fields of a later release, and are skipped.
+ * Serializes a {@link Header}. The layout starts with the header's length in bytes (varint). Five
+ * 8-byte numbers follow: the group's incarnation, the sender's incarnation and boot id, and the
+ * receiver's incarnation and boot id. Then come four names (cluster, group, sender, receiver) and
+ * the sender's feature bits (varint). Any further bytes within the header's length are fields of a
+ * later release, and are skipped.
  *
  * <p>The header between two members rarely changes, so recent headers are cached with their bytes.
  * Not thread-safe.

@@ -29,8 +29,9 @@ final class ReplicationSerializers {
   private ReplicationSerializers() {}
 
   /**
-   * Layout: term, commit index, send time, transfer id, election timeout, {@code provenNanos}
-   * (optional), result hashes, durable index, shared index (omitted if 0).
+   * Layout: term, commit index, send time, transfer id, election timeout, {@link
+   * Heartbeat#provenNanos} (optional), result hashes, {@link Heartbeat#durableIndex}, {@link
+   * Heartbeat#sharedIndex} (omitted if 0).
    */
   static final class OfHeartbeat extends MessageSerializer<Heartbeat> {
     @Override
@@ -131,8 +132,9 @@ final class ReplicationSerializers {
 
   /**
    * Layout: term, commit index, send time, transfer id, election timeout, the previous entry's
-   * position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list has a
-   * count, and then each index and request id as a delta from the previous one.
+   * position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list starts
+   * with its size. Each element is an index and a request id, both written as deltas from the
+   * previous element.
    */
   static final class OfAppendEntries extends MessageSerializer<AppendEntries> {
     @Override

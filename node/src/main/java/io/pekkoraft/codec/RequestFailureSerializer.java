@@ -9,8 +9,8 @@ import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.SlotPool;
 
 /**
- * Writes a {@link RaftRequestException}, so that an error in a {@code StatusReply} reaches an actor
- * in another process with its outcome. The cause and the stack trace are not sent.
+ * Serializes a {@link RaftRequestException}, so that the exception keeps its outcome when it is
+ * sent to another process in a {@code StatusReply}. The cause and the stack trace are not sent.
  */
 public final class RequestFailureSerializer extends FrameSerializer {
   private static final SlotPool<Kryo> KRYOS = new SlotPool<>(4, WireTypes::newKryo);

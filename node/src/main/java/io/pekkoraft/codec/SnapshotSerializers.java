@@ -80,7 +80,10 @@ final class SnapshotSerializers {
     return Fields.readBoolean(input, "snapshot") ? LogValues.readSnapshot(input) : null;
   }
 
-  /** Layout: term, position, source count, sources (each a name and an 8-byte incarnation). */
+  /**
+   * Layout: term, log position, source count, sources. A source is a member that can supply the
+   * snapshot, written as its name and its 8-byte incarnation.
+   */
   static final class OfFetch extends MessageSerializer<FetchSnapshot> {
     @Override
     void write(Output output, FetchSnapshot fetch) {

@@ -41,7 +41,7 @@ final class Traces {
 
   /**
    * @param requestCount the number of requests in the message
-   * @return the contexts of the first requests; the remaining requests are not traced
+   * @return one context for each request, up to the last traced request
    */
   static List<String> read(Input input, int requestCount) {
     if (Fields.remaining(input) == 0) {

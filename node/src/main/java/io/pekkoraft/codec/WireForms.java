@@ -8,7 +8,7 @@ import io.pekkoraft.message.Resignation;
 /**
  * Translates between the roles' messages and the types that they have on the wire. The two differ
  * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses
- * that round, so a member of 0.3.0 ignores the message.
+ * that round, so a member that runs release 0.3.0 ignores the message.
  *
  * <p>The flight recorder and the test kit also show the wire form, because programs written for
  * earlier releases expect that form.

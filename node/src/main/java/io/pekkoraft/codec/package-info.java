@@ -1,12 +1,12 @@
 /**
- * The wire format of the messages between members. Received bytes cannot load a class or cause
- * allocations out of proportion to their size, and invalid ones cause only {@code
- * MalformedBytesException}.
+ * The wire format of the messages between members. Decoding never loads a class that the input
+ * names, and never allocates memory out of proportion to the input's size. Invalid input causes
+ * only a {@code MalformedBytesException}.
  *
  * <p>Start with {@link io.pekkoraft.codec.EnvelopeSerializer} and {@code WireTypes}, which lists
  * all types that can be sent. To add a message, write a serializer next to the related ones, for
  * example in {@code ElectionSerializers}, and register it with a new id in {@code WireTypes}. Then
- * add an example to the tests, which pins its bytes.
+ * add an example of the message to the tests, so that they detect any change in its bytes.
  */
 @InternalApi
 @NullMarked

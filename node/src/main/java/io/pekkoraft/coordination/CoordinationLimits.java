@@ -19,7 +19,7 @@ public final class CoordinationLimits {
 
   public static final int MAX_TABLE_NAMES = 10_000;
 
-  /** The maximum total of names that one session offers, watches or acquires. */
+  /** The maximum number of names that one session may offer to host, watch or acquire, in total. */
   public static final int MAX_SESSION_NAMES = 1000;
 
   /**
@@ -29,8 +29,8 @@ public final class CoordinationLimits {
   public static final int MAX_WISHES_BYTES = 160 * 1024;
 
   /**
-   * The shortest time to live. A shorter one could round to zero after the deduction for clock
-   * drift.
+   * The shortest time to live. A shorter one could round to zero when the margin for clock drift is
+   * subtracted.
    */
   public static final long MIN_TIME_TO_LIVE_NANOS = 1_000_000;
 

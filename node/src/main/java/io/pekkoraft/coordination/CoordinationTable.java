@@ -16,9 +16,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that records which session holds which name. {@link Grants} decides whether a
- * session gets or loses a name. The table only ensures that two conflicting decisions cannot both
- * take effect.
+ * The state machine that records which session holds which name. A session is one run of a process,
+ * and a name identifies a singleton or a lease. {@link Grants} decides whether a session gets or
+ * loses a name. The table only ensures that two conflicting decisions cannot both take effect.
  *
  * <p>Any thread may call {@link #view} while commands are applied.
  */
@@ -88,7 +88,8 @@ public final class CoordinationTable implements SystemMachine {
     if (present == null && entries.size() >= CoordinationLimits.MAX_TABLE_NAMES) {
       return new TableResult(Status.FULL, 0);
     }
-    // A command of version 1 has no time of day, so its token is its index.
+    // A fencing token is normally based on the time of day in the command. A command in format
+    // version 1 carries no time, so its token is its log index.
     lastToken = FencingTokens.next(lastToken, index, assign.proposedMicros());
     entries.put(
         assign.name(),

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions that a leader has proposed in its term and has not seen applied yet, at most one
- * for each name.
+ * The changes to the {@link CoordinationTable} that a leader has proposed in its term and that have
+ * not been applied yet. There is at most one for each name in the table.
  */
 final class Decisions {
-  /** A no-op command: no name ever has this token. */
+  /** This command changes nothing, because no name ever has the fencing token that it expects. */
   private static final Remove BARRIER = new Remove("!", 1L << 61);
 
   /** A proposal that is in flight, or whose outcome is unknown. */
@@ -91,8 +91,9 @@ final class Decisions {
     if (!barrierFailed && (fate == Fate.APPLIED || !decision.unsure)) {
       pending.remove(name);
     }
-    // Otherwise the proposal may be in the log, and is retried. Its expected token keeps it from
-    // taking effect twice. Once the retry is applied, the first attempt can no longer be applied.
+    // Otherwise the proposal may be in the log, and is retried. It cannot take effect twice,
+    // because it applies only while the name has the expected token. Once the retry is applied, the
+    // first attempt can no longer be applied.
     return true;
   }
 
@@ -101,8 +102,9 @@ final class Decisions {
   }
 
   /**
-   * Returns true while a revocation from this session is pending. The session must get no pong
-   * then, because a pong could renew the revoked lease. A voluntary release needs no such wait.
+   * Returns true while a proposal to revoke one of this session's grants is pending. The session
+   * must get no {@link Pong} then, because that could renew the revoked lease. A voluntary release
+   * needs no such wait.
    */
   boolean isWithheld(SessionId session) {
     for (Pending decision : pending.values()) {

@@ -19,9 +19,11 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the protocol: it answers the pings of sessions, and decides which session
- * holds which name. A decision alone grants nothing. A session holds a name only if the table says
- * so and a leader has confirmed it recently.
+ * The leader's side of the coordination protocol. It answers each {@link Ping} of a session with a
+ * {@link Pong}, and decides which session holds which name. A session is one run of a process, and
+ * a name identifies a singleton or a lease. A decision alone grants nothing. A session holds a name
+ * only if the {@link CoordinationTable} says so and a leader has recently confirmed the grant in a
+ * pong.
  *
  * <p>As long as clocks stay within the drift bound, no two sessions use a name at the same time:
  *
@@ -34,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the
  *       revocation is pending, the session gets no pong that could renew the lease ({@link
  *       Decisions#isWithheld}).
- *   <li>A proposal is appended in this term or never, so a later leader applies it before making
- *       decisions.
+ *   <li>A proposal is appended to the log in this term or not at all. So if it is committed, a
+ *       later leader applies it before making decisions of its own.
  * </ul>
  *
  * <p>Not thread-safe. All times use the same clock as {@link Leadership}.
@@ -151,7 +153,8 @@ public final class Grants {
   private Pong pong(
       Leadership present, KnownSession session, Ping ping, long ageNanos, long nowNanos) {
     TableView view = table.get();
-    // Deriving the counter from the time keeps it growing across actor restarts within a term.
+    // The counter is derived from the time, so that it keeps growing if the actor restarts within a
+    // term.
     counter = Math.max(counter + 1, firstCounter + (nowNanos - present.electedNanos()) / 1000);
     answeredNanos = nowNanos;
     List<Held> held = new ArrayList<>();
@@ -218,7 +221,7 @@ public final class Grants {
 
   /**
    * Returns true if the request must be refused because the name has another holder. If that holder
-   * has the same owner and has stopped pinging, the request waits instead.
+   * acquired it under the same owner name and has stopped pinging, the request waits instead.
    */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
@@ -281,8 +284,8 @@ public final class Grants {
   }
 
   /**
-   * Returns true if the holder's lease has expired and the grace period for its handlers has
-   * passed.
+   * Returns true if the holder's lease has expired and the grace period for its running message
+   * handlers has passed.
    *
    * <p>Let T be the election timeout or the time to live, and d the drift bound. The session uses
    * its lease for at most T(1-d)/(1+d) after it <em>sent</em> a ping. The leader waits for the full
@@ -402,7 +405,8 @@ public final class Grants {
   private void giveFree(
       TableView view, NameDistribution spread, long nowNanos, List<TableProposal> proposals) {
     Set<String> wanted = new TreeSet<>();
-    // Wait for all sessions to find this leader, or the first one would get every name.
+    // Assign singletons only after all sessions have had time to find this leader. Otherwise the
+    // first session would get all of them.
     boolean attached = isPast(nowNanos, attachUntilNanos);
     for (KnownSession session : sessions.values()) {
       if (attached) {

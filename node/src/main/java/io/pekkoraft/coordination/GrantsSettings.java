@@ -9,7 +9,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param pingIntervalNanos the time between a session's pings
  * @param handlerGraceNanos the real time allowed for a running message handler to finish after its
  *     lease has expired
- * @param rebalanceAfterNanos how long names may be spread unevenly before one is moved
+ * @param rebalanceAfterNanos how long singletons may be spread unevenly over the sessions before
+ *     one is moved
  */
 @InternalApi
 public record GrantsSettings(
@@ -19,7 +20,7 @@ public record GrantsSettings(
     long handlerGraceNanos,
     long rebalanceAfterNanos) {
 
-  /** Returns the handler grace, lengthened to allow for a leader's clock that runs fast. */
+  /** Returns {@link #handlerGraceNanos}, lengthened in case the leader's clock runs fast. */
   long graceNanos() {
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
@@ -37,7 +38,10 @@ public record GrantsSettings(
     return Math.min(6 * pingIntervalNanos, electionTimeoutNanos);
   }
 
-  /** How long a session may use a lease after its ping, on its own clock. */
+  /**
+   * Returns how long after sending a ping a session may use a lease, measured on the session's
+   * clock.
+   */
   long validNanos(long timeToLiveNanos) {
     return ClockDrift.atLeastNanos(timeToLiveNanos, driftBound);
   }

@@ -27,8 +27,13 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session's side of the protocol: which names it wants, which it holds, and for how long it may
- * act on them.
+ * A session's side of the coordination protocol. It tracks which names the session wants, which it
+ * holds, and for how long it may use them. A session is one run of a process. It sends each {@link
+ * Ping} to the leader, which answers with a {@link Pong}.
+ *
+ * <p>A session gets a name in one of two ways. If it <em>offers</em> to host a singleton, the
+ * leader may <em>assign</em> it the name with a <em>chained</em> lease, which ends with the
+ * leader's own lease. If it <em>acquires</em> a name, it gets a lease with a time to live.
  *
  * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. Events are returned
  * in the order in which they happened.
@@ -36,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class Holding {
   /**
-   * The group is assumed to have been reset if all pongs are stale for this multiple of the
-   * leader's lease duration.
+   * The group is assumed to have been reset if only stale pongs arrive for this many times the
+   * duration of the leader's lease.
    */
   private static final int SILENT_LEASES = 20;
 
@@ -48,7 +53,8 @@ public final class Holding {
 
   /**
    * The highest token seen for each watched name. Cleared when the group is recovered or formed
-   * again, because its new tokens come from a clock that may be behind.
+   * again, because new tokens are based on the time of day, and may be lower if the leader's clock
+   * is behind.
    */
   private final Map<String, Long> newestLocated = new HashMap<>();
 
@@ -115,8 +121,9 @@ public final class Holding {
   }
 
   /**
-   * Publishes the path of an instance. An empty path means that the instance accepts no more
-   * messages. The call is ignored if the name is not held under this grant.
+   * Publishes the actor path of a singleton's instance. An empty path means that the instance
+   * accepts no more messages. The call is ignored unless this session holds the name with this
+   * token.
    *
    * @throws IllegalStateException if the path is too long
    */
@@ -149,7 +156,7 @@ public final class Holding {
     return null;
   }
 
-  /** Cancels a lease request. A grant that still arrives is released. */
+  /** Cancels a lease request. If the lease is granted anyway, it is released. */
   public void forget(String name) {
     requests.forget(name);
   }
@@ -166,7 +173,10 @@ public final class Holding {
     }
   }
 
-  /** Withdraws all offers. The users of held names must still stop and release them. */
+  /**
+   * Withdraws all offers. The caller must still stop the instances of the held names, and release
+   * those names.
+   */
   public void leave() {
     requests.leave();
   }
@@ -185,8 +195,7 @@ public final class Holding {
 
   /**
    * @param nowNanos the time, read before the ping is sent
-   * @param complete true to include the full state, for a coordinator that may not know this
-   *     session
+   * @param complete true to include the full state, for a leader that may not know this session
    */
   public Ping ping(long nowNanos, boolean complete) {
     Long last = lastSentNanos;
@@ -257,7 +266,8 @@ public final class Holding {
 
   private boolean isForThis(Pong pong) {
     Long last = lastSentNanos;
-    // An echoed time later than the last ping could extend a lease without limit.
+    // A pong echoes the send time of its ping. Reject a time after the last ping, because it could
+    // extend a lease without limit.
     return pong.session().equals(id) && last != null && pong.echoNanos() - last <= 0;
   }
 
@@ -295,7 +305,7 @@ public final class Holding {
         && held.values().stream().noneMatch(lease -> lease.isValid(nowNanos));
   }
 
-  /** Takes another boot id, so that late answers of the old group are ignored. */
+  /** Switches to a new boot id, so that late pongs from before the group's reset are ignored. */
   private List<HoldingEvent> beginNewSession() {
     List<HoldingEvent> events = new ArrayList<>();
     new TreeMap<>(held).values().forEach(lease -> lost(lease, events));
@@ -378,7 +388,7 @@ public final class Holding {
   private void refusals(Pong pong, List<HoldingEvent> events) {
     for (Refusal refusal : pong.refused()) {
       Asked asked = requests.asked(refusal.name());
-      // Ignore a refusal that answers a ping from before this request.
+      // Ignore a refusal whose ping was sent before this request was made.
       if (asked != null && pong.echoNanos() - asked.sinceNanos() >= 0) {
         requests.forget(refusal.name());
         events.add(new Refused(refusal.name(), asked.acquisition().owner(), refusal.heldBy()));
@@ -495,7 +505,9 @@ public final class Holding {
     return instance == null || instance.path().isEmpty() ? null : instance;
   }
 
-  /** Returns true if this is the newest accepted pong, whose sender is taken to be the leader. */
+  /**
+   * Returns true if this is the newest accepted pong. The session treats its sender as the leader.
+   */
   public boolean follows(Pong pong) {
     return pong.equals(newest);
   }

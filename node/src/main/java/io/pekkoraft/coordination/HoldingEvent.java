@@ -3,7 +3,10 @@ package io.pekkoraft.coordination;
 import io.pekkoraft.coordination.Wishes.Instance;
 import org.apache.pekko.annotation.InternalApi;
 
-/** An event that a session reports to its users. */
+/**
+ * A change in the singletons and leases of this process, which {@link Holding} reports. A
+ * <em>session</em> is one run of a process, and a <em>name</em> identifies a singleton or a lease.
+ */
 @InternalApi
 public sealed interface HoldingEvent {
   String name();
@@ -22,7 +25,7 @@ public sealed interface HoldingEvent {
   /** The lease has expired, but the name may still be assigned to this session. */
   record Lapsed(String name, long token) implements HoldingEvent {}
 
-  /** The lease is valid again. */
+  /** A lease that had {@link Lapsed} is valid again. */
   record Resumed(String name, long token) implements HoldingEvent {}
 
   /** A requested lease was granted. */

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's record of a session during one term. */
+/** The leader's record of a {@linkplain SessionId session} during one term. */
 final class KnownSession {
   private static final Version NO_VERSION = Version.parse("0.0.0");
 
@@ -89,7 +89,7 @@ final class KnownSession {
 
   /**
    * Returns true if a later session at the same address reports that this session's process has
-   * ended, so none of its handlers can still run.
+   * ended, so that none of that process's message handlers can still be running.
    */
   static boolean isOutlived(SessionId session, NavigableMap<SessionId, KnownSession> known) {
     SessionId first = new SessionId(session.name(), Long.MIN_VALUE);

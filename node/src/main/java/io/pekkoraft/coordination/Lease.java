@@ -1,7 +1,8 @@
 package io.pekkoraft.coordination;
 
 /**
- * A grant that a session holds, with its expiry time.
+ * A session's right to use a name until an expiry time. The name identifies a singleton or a lease
+ * that the application has acquired.
  *
  * @param untilNanos the expiry time on the session's clock; never decreases for a given token
  */

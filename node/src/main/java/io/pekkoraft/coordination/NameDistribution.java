@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the names assigned to each eligible session. The counts decide which session hosts a new
- * name, and which name is moved to balance the load.
+ * Counts the singleton names assigned to each {@linkplain SessionId session} that may receive more.
+ * The counts decide which session hosts a new singleton, and which singleton is moved to balance
+ * the load.
  */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
@@ -40,8 +41,9 @@ final class NameDistribution {
   }
 
   /**
-   * Returns the least loaded session that offers the name, or null if there is none. Sessions with
-   * the latest application version come first, because a rolling update will not stop them.
+   * Returns the least loaded session that offers to host the name, or null if there is none.
+   * Sessions with the latest application version come first, because a rolling update will not stop
+   * them.
    */
   @Nullable KnownSession leastLoadedOffering(String name) {
     KnownSession leastLoaded = null;

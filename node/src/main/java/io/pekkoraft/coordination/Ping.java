@@ -4,7 +4,8 @@ import io.pekkoraft.annotation.StableApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heartbeat that a session sends to the leader of the coordination group.
+ * The heartbeat that a {@linkplain SessionId session} sends to the leader of the coordination
+ * group.
  *
  * @param session the sender
  * @param sentNanos the send time on the sender's clock, which grows from one ping to the next

@@ -9,17 +9,19 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param session the recipient; a later process at the same address must ignore the pong
  * @param term the leader's term
- * @param counter increases with each pong of a term, starting at the epoch's {@link #firstCounter}
+ * @param counter a number that increases with each pong of a term. It starts at the {@link
+ *     #firstCounter} of the group's epoch
  * @param echoNanos the {@link Ping#sentNanos} of the answered ping
  * @param provenAgeNanos the time since the leader sent the last heartbeat that a majority
  *     acknowledged
  * @param leaseNanos the duration of the leader's lease, counted from that heartbeat
- * @param knownRevision the revision of the session's {@link Wishes} that the leader has, or 0
- * @param held the session's grants in the table
+ * @param knownRevision the latest revision of the session's {@link Wishes} that the leader has
+ *     received, or 0
+ * @param held the names that the {@link CoordinationTable} lists as granted to the session
  * @param refused the requested leases that have other holders
  * @param undecided the names with a pending assignment to this session
- * @param instances the locations of watched names, with an empty path if no instance is available.
- *     Names whose location the leader does not know yet are omitted
+ * @param instances the locations of the singletons that the session watches, with an empty path if
+ *     no instance is available. Singletons whose location the leader does not know yet are omitted
  */
 @InternalApi
 public record Pong(
@@ -37,7 +39,7 @@ public record Pong(
     implements CoordinationMessage {
 
   /**
-   * The number of low bits of the counter that count microseconds. They suffice for a term of eight
+   * The counter's low bits count microseconds. This many bits suffice for a term that lasts eight
    * years.
    */
   private static final int COUNTER_BITS = 48;
@@ -86,9 +88,9 @@ public record Pong(
   public record Refusal(String name, String heldBy) {}
 
   /**
-   * Returns the first counter of an epoch, whose high bits hold a hash of the epoch. The hash
-   * distinguishes two restores of the same backup, which use the same terms. It is part of the
-   * counter because older releases could not read an additional field.
+   * Returns the first counter value of an epoch. The value's high bits hold a hash of the epoch.
+   * The hash distinguishes two restores of the same backup, which use the same terms. It is part of
+   * the counter because older releases could not read an additional field.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks holders to hand names over until the names are spread evenly. It moves one name at a time,
- * because each move stops an instance.
+ * Asks the processes that host singletons to hand some over, until the singletons are spread
+ * evenly. It moves one singleton at a time, because each move stops a running instance.
  */
 final class Rebalancing {
   private record Asked(long token, long sinceNanos) {}
@@ -16,7 +16,7 @@ final class Rebalancing {
   private @Nullable Long unevenSinceNanos;
 
   /**
-   * @param afterNanos how long names may be spread unevenly before one is moved
+   * @param afterNanos how long singletons may be spread unevenly before one is moved
    */
   Rebalancing(long afterNanos) {
     this.afterNanos = afterNanos;
@@ -27,7 +27,7 @@ final class Rebalancing {
     unevenSinceNanos = null;
   }
 
-  /** Returns true if the holder is asked to hand this name over. */
+  /** Returns true if the entry's holder has been asked to hand its singleton over. */
   boolean isAsked(TableEntry entry) {
     Asked move = asked.get(entry.name());
     return move != null && move.token() == entry.token();

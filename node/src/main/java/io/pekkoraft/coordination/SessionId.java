@@ -14,7 +14,7 @@ public record SessionId(String name, long life) implements Comparable<SessionId>
   public SessionId {
     if (name.isEmpty() || life == 0) {
       throw new IllegalArgumentException(
-          "a session has a name and a boot id, not " + name + ", " + life);
+          "a session needs a name and a boot id, but got " + name + ", " + life);
     }
   }
 

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects a session's offers, watches, lease requests and releases for its pings, and limits their
- * size to fit into a frame.
+ * Collects the {@link Wishes} that a session sends in each {@link Ping}: the singletons that it
+ * offers to host or watches, its lease requests, and its releases. It limits their size, so that a
+ * ping fits into an Artery frame.
  */
 final class SessionRequests {
   /** A pending lease request, and the time at which it was made. */
@@ -35,7 +36,7 @@ final class SessionRequests {
   private final NavigableMap<String, Instance> acting = new TreeMap<>();
   private final NavigableMap<String, Asked> acquiring = new TreeMap<>();
 
-  /** Released grants that the table may still list. */
+  /** Released grants that the {@link CoordinationTable} may still list. */
   private final Set<Grant> released = new HashSet<>();
 
   private String appVersion = "";

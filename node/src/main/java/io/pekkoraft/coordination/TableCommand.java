@@ -5,7 +5,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A command of the {@link CoordinationTable}. Each command is a compare-and-set: it takes effect
- * only if the name currently has the expected token.
+ * only if the table's entry for the name currently has the expected fencing token.
  */
 @InternalApi
 public sealed interface TableCommand {
@@ -81,7 +81,7 @@ public sealed interface TableCommand {
   }
 
   /**
-   * @throws MalformedBytesException if a field is longer than its cap
+   * @throws MalformedBytesException if a field is longer than its limit
    */
   default byte[] toBytes() {
     return TableLayout.command(this);

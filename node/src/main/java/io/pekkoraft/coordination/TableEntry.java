@@ -3,9 +3,11 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The current grant of a name.
+ * An entry of the {@link CoordinationTable}. It records which session currently holds the singleton
+ * or lease with this name.
  *
- * @param token the fencing token, which increases with each grant across all names
+ * @param token the fencing token, which is greater than the tokens of all earlier grants, for any
+ *     name
  * @param owner the owner name that the application gave; may be empty
  * @param timeToLiveNanos the duration of the lease, or 0 if the lease ends with the leader's own
  *     lease

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Encodes the table's commands, results and snapshots; {@code docs/format.md} lists the fields.
- * Commands and snapshots are stored on disk, so all earlier versions must stay readable.
+ * Encodes the commands, results and snapshots of the {@link CoordinationTable}; {@code
+ * docs/format.md} lists the fields. Commands and snapshots are stored on disk, so all earlier
+ * versions must stay readable.
  */
 final class TableLayout {
   private static final byte COMMAND_MAGIC = 'C';
@@ -128,7 +129,7 @@ final class TableLayout {
       String owner = readText(input, "owner", CoordinationLimits.MAX_OWNER_BYTES);
       long timeToLive = Fields.readCounter(input, "time to live");
       if (entries.put(name, new TableEntry(name, token, holder, owner, timeToLive)) != null) {
-        throw new MalformedBytesException("the name '" + name + "' is there twice");
+        throw new MalformedBytesException("the name '" + name + "' appears twice");
       }
     }
     return new TableView(entries, appliedIndex, lastToken);
@@ -154,7 +155,7 @@ final class TableLayout {
 
   /**
    * Reads a text and rejects invalid UTF-8. Invalid bytes decode to replacement characters, which
-   * are longer, so the text could exceed its limit when it is encoded again.
+   * take more bytes, so the text could exceed its limit when it is encoded again.
    */
   private static String readText(Input input, String what, int maxBytes) {
     String text = Fields.readText(input, what, maxBytes);

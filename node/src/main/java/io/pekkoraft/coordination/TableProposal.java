@@ -5,7 +5,7 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * A command that may be appended to the log only in the given term.
  *
- * @param id a number that is unique within one {@link Grants}
+ * @param id a number that is unique among the proposals of one {@link Grants} instance
  */
 @InternalApi
 public record TableProposal(long id, long term, TableCommand command) {

@@ -16,7 +16,9 @@ public record TableResult(Status status, long token) {
     DONE(0),
     /** Nothing was changed: the name's token differs from the expected one. */
     OTHER_TOKEN(1),
-    /** Nothing was changed: there are {@link CoordinationLimits#MAX_TABLE_NAMES} names. */
+    /**
+     * Nothing was changed: the table already has {@link CoordinationLimits#MAX_TABLE_NAMES} names.
+     */
     FULL(2),
     /** Nothing was changed: the command could not be decoded. */
     MALFORMED(3);

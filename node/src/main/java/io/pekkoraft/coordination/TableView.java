@@ -28,7 +28,9 @@ public final class TableView {
     }
   }
 
-  /** Index of the last command, whatever its result; 0 before the first. */
+  /**
+   * Returns the log index of the last applied command, whatever its result, or 0 if there is none.
+   */
   public long appliedIndex() {
     return appliedIndex;
   }

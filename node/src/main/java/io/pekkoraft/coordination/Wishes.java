@@ -4,17 +4,18 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The names that a session wants, and the facts that it reports about itself. The leader keeps them
- * in memory only, so each session sends them again to a new leader.
+ * The singletons and leases that a {@linkplain SessionId session} wants, and the status that it
+ * reports. The leader keeps this information in memory only, so each session sends it again to a
+ * new leader.
  *
- * @param offers the names that the session can host
- * @param released released grants that the table may still list
+ * @param offers the names of the singletons that the session can host
+ * @param released released grants that the {@link CoordinationTable} may still list
  * @param acting the session's running instances
- * @param watching the names whose location the session watches
+ * @param watching the names of the singletons whose location the session watches
  * @param acquiring the pending lease requests
  * @param leaving true if the session accepts no more assignments
  * @param endedBootIds the boot ids of earlier processes at the same address that are known to have
- *     ended. The leader can revoke their grants without waiting for the leases
+ *     ended. The leader can revoke their grants without waiting for their leases to expire
  * @param appVersion the version of the application, or empty if none is set
  */
 @InternalApi
@@ -44,8 +45,8 @@ public record Wishes(
   public record Grant(String name, long token) {}
 
   /**
-   * The actor that runs under a grant. The path includes the address, and is empty if no actor is
-   * available.
+   * The actor that runs a singleton for the {@link Grant} with this name and token. The path
+   * includes the address, and is empty if no actor is available.
    */
   public record Instance(String name, long token, String path) {}
 

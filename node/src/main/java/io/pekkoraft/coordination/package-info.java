@@ -1,6 +1,7 @@
 /**
- * The protocol by which a group's leader grants and revokes leases on names. This package has no
- * actors and no clock. Start at {@link io.pekkoraft.coordination.SessionId}.
+ * The protocol by which a group's leader grants and revokes leases on names, such as the names of
+ * singletons. This package has no actors and no clock. Start at {@link
+ * io.pekkoraft.coordination.SessionId}.
  *
  * <p>The actors that run the protocol are in {@code io.pekkoraft.coordination.actor}, in the module
  * {@code core}. This package cannot move there, because {@code Ping} and {@code SessionId} are
@@ -16,7 +17,7 @@
  *
  * <ul>
  *   <li>A <em>session</em> is one run of a process. It sends pings, and the leader replies with
- *       pongs. {@code Holding} is the session's side, and {@code Grants} the leader's.
+ *       pongs. {@code Holding} is the session's side, and {@code Grants} is the leader's side.
  *   <li>{@code Wishes} are the requests and the status that a ping carries. {@code SessionRequests}
  *       collects them.
  *   <li>A name is <em>offered</em> by sessions that can host it, and <em>assigned</em> to one of

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * while its gate is open:
  *
  * <ul>
- *   <li>A lease ends no later than the leader's own, as in {@link
+ *   <li>A node's lease ends no later than the leader's own lease, as in {@link
  *       io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it
  *       arrives. Such a lease is still useful, because the gate stays open for a while after a
- *       lease expires. The arbiter measures all its waits from that expiry.
- *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
+ *       lease expires. The arbiter measures all its waits from the lease's expiry.
+ *   <li>Before a node is expelled, it is <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       BarredNodes}). Until then the bar may be lifted.
- *   <li>A proposal is appended in this term or never, so a later leader applies it before granting
- *       any lease.
+ *   <li>A proposal is appended to the log in this term or not at all. So if it is committed, a
+ *       later leader applies it before granting any lease.
  * </ul>
  *
  * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
@@ -45,22 +45,24 @@ import org.jspecify.annotations.Nullable;
  * nodes of the two epochs never run at the same time:
  *
  * <ul>
- *   <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can
- *       therefore treat all nodes of the old epoch as crashed.
+ *   <li>The arbiter answers each {@link Report} of a node with a {@link Verdict}, and a node acts
+ *       on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can therefore treat
+ *       all nodes of the old epoch as crashed.
  *   <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of
  *       the old group has ended and its holder's gate has closed.
  *   <li>The new epoch then expels all nodes of the {@link Roster} that it inherited, and afterwards
- *       records its own number in the roster. From then on, the rules above apply.
+ *       records its epoch number in the roster. From then on, the rules above apply.
  * </ul>
  *
- * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
+ * <p>The very first epoch waits in the same way, because it cannot know whether it has a
+ * predecessor.
  *
  * <p>One instance serves a member for as long as its process runs, on one thread at a time.
  */
 public final class Arbiter {
   /**
-   * The number of expulsions kept in the table, so that a node that returns late learns that it was
-   * expelled.
+   * The number of expulsions kept in the coordination table, so that a node that returns late
+   * learns that it was expelled.
    */
   static final int KEPT_EXPULSIONS = 200;
 
@@ -99,8 +101,8 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report. Returns null if the leadership has ended, or if its last confirmation by a
-   * majority is too old.
+   * Answers a node's report. Returns null if the leadership has ended, or if a majority has not
+   * confirmed it recently.
    *
    * @param nowNanos the clock, read after the report was received
    */
@@ -125,7 +127,8 @@ public final class Arbiter {
     report.departed().forEach(other -> bar(other, Cause.DOWNED, nowNanos));
     report.margins().forEach(margin -> barred.onMargin(margin, nowNanos));
     barred.onGrant(report, nowNanos);
-    // A verdict cannot encode a negative duration, so the start of an expired lease is moved back.
+    // A verdict cannot encode a negative duration. If the lease has already expired, it gets an
+    // earlier start instead, which gives the same end.
     long earlierNanos = Math.max(0, 1 - leaseNanos);
     return verdict(report, report.sentNanos() - earlierNanos, leaseNanos + earlierNanos, "");
   }
@@ -153,9 +156,10 @@ public final class Arbiter {
   }
 
   /**
-   * Bars a node of another epoch, so that any new nodes in that node's Cluster can down it. A node
-   * that was never admitted is barred only after {@code heal-within}, because this group may be the
-   * obsolete one. Healthy nodes report to an obsolete group while their own group elects a leader.
+   * Bars a node of another epoch, so that it is expelled and any new nodes in its Cluster can down
+   * it. A node that this group never admitted is barred only after {@code heal-within}, because
+   * this group may be the obsolete one. Healthy nodes may report to an obsolete group for a short
+   * time, while their own group elects a leader.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -234,8 +238,8 @@ public final class Arbiter {
   }
 
   /**
-   * Returns the expulsions committed under this leader since the last call. They include expulsions
-   * from other Clusters, which no admitted node would announce.
+   * Returns the expulsions committed under this leader since the last call. They include nodes of
+   * other Clusters, whose expulsion no admitted node would announce.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -244,8 +248,8 @@ public final class Arbiter {
   }
 
   private boolean leads(Leadership present, long nowNanos) {
-    // Read the epoch first. A leadership ends before the epoch changes, so a leadership that is
-    // still valid below belongs to this epoch.
+    // Read the epoch first. A leadership ends before the epoch changes, so if the check below finds
+    // the leadership valid, it belongs to the epoch that was read.
     long presentEpoch = port.epoch();
     if (presentEpoch == 0
         || present.isOver()
@@ -317,9 +321,9 @@ public final class Arbiter {
   // --- admission
 
   /**
-   * Admits new nodes. Pekko gives a Cluster no identity, so a node belongs to the served Cluster if
-   * an admitted node lists it as a member. Another Cluster is served only when no admitted node is
-   * left.
+   * Admits new nodes. The arbiter serves one Cluster at a time. Pekko gives a Cluster no identity,
+   * so a node counts as part of that Cluster if an admitted node lists it as a member. The arbiter
+   * switches to another Cluster only when no admitted node is left.
    */
   private void admit(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> candidates = recent.values().stream().filter(one -> isNew(one.node())).toList();
@@ -354,7 +358,8 @@ public final class Arbiter {
 
   private void barFailed(Map<ClusterNode, Report> recent, long nowNanos) {
     List<Report> holders = ofHolders(recent);
-    // If all nodes use another downing provider, leave the members of their Cluster to it.
+    // If all nodes use another downing provider, that provider decides about the members of their
+    // Cluster.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
     List<ClusterNode> dead =
         evidence.dead(roster, recent, node -> canSpare(node, recent), nowNanos);
@@ -391,7 +396,10 @@ public final class Arbiter {
         .forEach(node -> bar(node, Cause.FOREIGN, nowNanos));
   }
 
-  /** A process with a member is spared, because it may still be opening a large data directory. */
+  /**
+   * Bars the Cluster nodes that have never reported. A process with a Raft member is exempt,
+   * because it may still be opening a large data directory.
+   */
   private void barStrangers(List<Report> holders, long nowNanos) {
     Predicate<ClusterNode> isMissing =
         node -> isNew(node) && tracker.isUnheard(node, nowNanos) && !port.hasMember(node.address());
@@ -402,7 +410,7 @@ public final class Arbiter {
 
   /**
    * Returns the groups and their available processes, excluding nodes that are silent, leaving, or
-   * have a failed member. Returns null while the local groups are unknown.
+   * have a failed member. Returns null while the status of this process's groups is unknown.
    */
   private @Nullable Majorities remaining(Map<ClusterNode, Report> recent) {
     List<Majorities.Group> here = port.groups();
@@ -442,8 +450,8 @@ public final class Arbiter {
 
   /**
    * Returns true if the node is running and a group would lose its majority without it. Such a node
-   * is never barred or expelled, with two exceptions. A node that has resigned will terminate
-   * anyway, and a node of another epoch cannot vote in this epoch.
+   * is never barred or expelled, with two exceptions. A node that has given up its lease for good
+   * will terminate anyway, and a node of another epoch cannot vote in this epoch.
    */
   private boolean isNeeded(ClusterNode node, long nowNanos) {
     Map<ClusterNode, Report> recent = tracker.recent(nowNanos);
@@ -479,8 +487,9 @@ public final class Arbiter {
   }
 
   /**
-   * Returns the commands to propose now. A command is retried until its table entry changes; the
-   * expected token makes retries harmless.
+   * Returns the commands to propose now. A command is retried until its table entry changes.
+   * Retries are harmless, because a command takes effect only while the entry has the expected
+   * token.
    */
   private List<TableCommand> due(long nowNanos) {
     List<TableCommand> commands = new ArrayList<>();

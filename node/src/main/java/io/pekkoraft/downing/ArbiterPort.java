@@ -17,7 +17,7 @@ public interface ArbiterPort {
     REPLACED
   }
 
-  /** The epoch of this member, or 0 while it is unknown. */
+  /** The epoch of the coordination group's member in this process, or 0 while it is unknown. */
   long epoch();
 
   /** Returns this member's applied state. */
@@ -28,10 +28,10 @@ public interface ArbiterPort {
    */
   @Nullable List<Majorities.Group> groups();
 
-  /** Whether the process at this address has a member, and so may have an arbiter. */
+  /** Whether the process at this address has a Raft member, and so may run an arbiter. */
   boolean hasMember(String address);
 
-  /** Whether any process answers at this address, which may be that of this process. */
+  /** Whether any process answers at this address. The address may be this process's own. */
   boolean answers(String address);
 
   Sign signOf(ClusterNode node);

@@ -14,19 +14,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Tracks the barred nodes, which get no more leases, and decides when each may be expelled.
+ * Tracks the nodes that the {@link Arbiter} has <em>barred</em>, which means that they get no more
+ * leases. It decides when each of them may be expelled.
  *
  * <p>An expulsion is delayed at least by the short wait of {@link DowningTimes}, so that the node's
  * message handlers have finished. This guarantee depends only on the clocks. If the node may be
  * running without knowing that it is barred, the long wait applies, so that the node can also stop
  * its streams and other work. If the node has left the Cluster, the expulsion also waits for the
- * removal margin, unless the node's work is known to have ended.
+ * <em>removal margin</em>, which is the time for which a node may keep working after its removal.
+ * That wait is skipped if the node's work is known to have ended.
  *
  * <p>Only the short wait applies to a node that Pekko has downed. This case must be quick: it
- * occurs at each restart at the same address, and no shard can start until the node is expelled.
+ * occurs whenever a node restarts at the same address, and no shard can start until the old node is
+ * expelled.
  *
- * <p>A barred node stops its work but does not exit, so that the leader can lift the bar if a group
- * needs the node later.
+ * <p>A barred node stops its work but does not exit, so that the arbiter can lift the bar if a Raft
+ * group later needs the node for its majority.
  */
 final class BarredNodes {
   /**
@@ -85,8 +88,9 @@ final class BarredNodes {
   }
 
   /**
-   * Records a removal margin. The cause becomes {@code LEFT}, which tells the nodes that the
-   * arbiter waits for the margin.
+   * Records a removal margin. The cause of the expulsion changes from {@code DOWNED} to {@code
+   * LEFT}. From that cause, the other nodes know that the arbiter has already waited for the
+   * margin.
    */
   void onMargin(Margin margin, long nowNanos) {
     if (has(margin.node())) {
@@ -107,7 +111,7 @@ final class BarredNodes {
     proposed.clear();
   }
 
-  /** Lifts the bars of those nodes whose expulsion has not been proposed yet. */
+  /** Lifts the bar of each matching node, unless its expulsion has already been proposed. */
   void liftIf(Predicate<ClusterNode> isNeeded) {
     for (ClusterNode node : List.copyOf(causes.keySet())) {
       if (!proposed.contains(node) && isNeeded.test(node)) {
@@ -137,8 +141,9 @@ final class BarredNodes {
   }
 
   /**
-   * Records that a node has given up its lease for good. A node older than 0.5.0 does so a few
-   * seconds after its removal even if it is still busy, so its removal margin still applies.
+   * Records that a node has given up its lease for good. A node that runs a release before 0.5.0
+   * does so a few seconds after its removal, even if it is still busy, so its removal margin still
+   * applies.
    */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);
@@ -148,8 +153,8 @@ final class BarredNodes {
   }
 
   /**
-   * Shortens the wait for a node that reports that it has stopped, unless a lease in flight could
-   * still restart it.
+   * Called when a node is refused a lease. If the node reports that its work has stopped, only the
+   * short wait applies, unless a lease in flight could still restart that work.
    */
   void onRefusal(Report report) {
     if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
@@ -163,7 +168,10 @@ final class BarredNodes {
     }
   }
 
-  /** Returns the expulsions whose wait is over. Their bars are never lifted. */
+  /**
+   * Returns the expulsions whose wait is over. From now on, {@link #liftIf} does not lift the bars
+   * of these nodes.
+   */
   List<Expulsion> due(Leadership present, long nowNanos) {
     List<Expulsion> due =
         causes.entrySet().stream()
@@ -183,7 +191,8 @@ final class BarredNodes {
       return nowNanos - resigned >= times.graceNanos();
     }
     long waitNanos = withShortWait.contains(node) ? times.shortWaitNanos() : times.longWaitNanos();
-    // The leases of other leaders ended before this election, except after a leadership transfer.
+    // The leases that other leaders granted had ended before this election, unless the leadership
+    // was transferred.
     long earlierNanos =
         present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
     Grant last = grants.get(node);

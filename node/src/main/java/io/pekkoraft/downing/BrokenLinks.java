@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long the links between nodes have been broken, and applies {@link CutRule} after
- * {@code heal-within}.
+ * Tracks how long the links between nodes have been broken, and lets {@link CutRule} choose nodes
+ * to expel once a link has been broken for {@code heal-within}.
  */
 final class BrokenLinks {
   private static final int MAX_NAMED = 10;
@@ -22,7 +22,10 @@ final class BrokenLinks {
   private final long healWithinNanos;
   private final long longestStepNanos;
 
-  /** How long each link has been broken while both of its nodes reported. */
+  /**
+   * How long each link has been broken. Only the time in which both of its nodes sent reports
+   * counts.
+   */
   private final Map<Link, Long> agesNanos = new LinkedHashMap<>();
 
   private long decidedNanos;
@@ -102,7 +105,8 @@ final class BrokenLinks {
     if (known == null || brokenFor(broken, healWithinNanos).isEmpty()) {
       return List.of();
     }
-    // Nodes notice the same cut at different times, so include links that broke somewhat later.
+    // Nodes notice the same network fault at different times, so include links that were reported
+    // as broken somewhat later.
     List<Link> lasting = brokenFor(broken, healWithinNanos / 2);
     List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
     Set<ClusterNode> withoutLease =

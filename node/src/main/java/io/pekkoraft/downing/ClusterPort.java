@@ -2,7 +2,10 @@ package io.pekkoraft.downing;
 
 import java.util.List;
 
-/** The actions of a {@link NodeAgent} on Pekko Cluster and on the work of its own node. */
+/**
+ * The interface through which a {@link NodeAgent} observes and controls Pekko Cluster, and the
+ * entities and singletons of its own node.
+ */
 public interface ClusterPort {
 
   /** Whether this node's own failure detector and remoting can reach a member. */
@@ -13,7 +16,7 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Returns the groups that are so far known to have a member in this process. */
+  /** Returns the Raft groups that have a member in this process, as far as they are known yet. */
   default List<Majorities.Group> groups() {
     return List.of();
   }
@@ -38,7 +41,10 @@ public interface ClusterPort {
    */
   void stopWork(long withinNanos);
 
-  /** Returns true until the actors of {@link #stopWork} have stopped or its timeout has passed. */
+  /**
+   * Returns true after a call of {@link #stopWork}, until the actors have stopped or the time limit
+   * has passed.
+   */
   default boolean isStopping() {
     return false;
   }
@@ -63,6 +69,6 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Announces an expulsion, once. */
+  /** Announces an expulsion. It is called once for each expulsion. */
   void expelled(Expulsion expulsion);
 }

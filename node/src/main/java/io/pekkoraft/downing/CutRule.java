@@ -14,7 +14,8 @@ import java.util.Set;
  * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
  * one running node.
  *
- * <p>The choice never relies on a leadership transfer, because the broken links may prevent the
+ * <p>Every Raft group must keep a majority without the chosen nodes. That check does not assume
+ * that a group can transfer its leadership first, because the broken links may prevent the
  * transfer.
  */
 final class CutRule {
@@ -95,7 +96,10 @@ final class CutRule {
     search(withOthers);
   }
 
-  /** The remaining node with the most broken links, or -1 if no link is broken any more. */
+  /**
+   * Returns the remaining node with the most broken links, or -1 if the remaining nodes are fully
+   * connected.
+   */
   private int next(BitSet chosen) {
     int worst = -1;
     int most = 0;

@@ -5,10 +5,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between a node and the arbiter. It may be lost, repeated, reordered or relayed.
+ * A message between a Cluster node and the {@link Arbiter}, which grants node leases and expels
+ * nodes. It may be lost, repeated, reordered or relayed.
  *
- * <p>Node leases do not reuse the messages for leases on names. An expulsion must be final, but a
- * leader of release 0.2.0 would grant a revoked name to the next process that asks.
+ * <p>Node leases do not reuse the messages of the protocol for singletons and named leases. An
+ * expulsion must be final, but in that protocol a leader of release 0.2.0 would grant a revoked
+ * lease again to the next process that asks.
  */
 public sealed interface DowningMessage {
 
@@ -18,11 +20,14 @@ public sealed interface DowningMessage {
   /** The epoch of the coordination group that the sender belongs to. */
   long epoch();
 
-  /** The state of a node's entities while it leaves. */
+  /**
+   * The progress of a leaving node's <em>handoff</em>, in which it stops its entities so that they
+   * can start elsewhere.
+   */
   enum HandOff {
-    /** The node, or a member that relays its report, is older than 0.5.0. */
+    /** The node, or a member that relays its report, runs a release before 0.5.0. */
     UNKNOWN,
-    /** None of the other cases applies, as on a node that does not leave. */
+    /** None of the other cases applies, for example because the node is not leaving. */
     OPEN,
     /** The node's shutdown continues although some entities have not stopped. */
     OVERDUE,
@@ -30,7 +35,10 @@ public sealed interface DowningMessage {
     COMPLETE
   }
 
-  /** The time for which a node that has left the Cluster may still be working. */
+  /**
+   * A <em>removal margin</em>: how much longer a node that has left the Cluster may still be
+   * working.
+   */
   record Margin(ClusterNode node, long leftNanos) {}
 
   /**
@@ -50,13 +58,14 @@ public sealed interface DowningMessage {
    *     expelled
    * @param unreachable the Cluster members that this node itself cannot reach
    * @param canWait false if the node, or a member that relays the report, runs release 0.3.0
-   * @param hasStopped true if none of its entities and singletons is left
+   * @param hasStopped true if no entity or singleton is left on the node
    * @param lost the nodes that have been unreachable for {@code stop-after}
    * @param groups the groups with a member in the node's process; empty while the node sees no
    *     fault
    * @param margins the removal margins of the departed nodes that Pekko removed without downing
    *     them
-   * @param strangers the Cluster members whose addresses the latest verdict has asked for
+   * @param strangers the Cluster members whose UIDs the latest {@link Verdict} listed as strangers,
+   *     now with their addresses
    * @param isMostlyPaused true if the node has lately been without a lease for most of the time,
    *     even if it has one now
    */
@@ -82,7 +91,10 @@ public sealed interface DowningMessage {
       boolean isMostlyPaused)
       implements DowningMessage {
 
-    /** The UIDs of all nodes whose expulsion the sender has to learn; some may repeat. */
+    /**
+     * Returns the UIDs of all nodes in this report that the sender must hear about if they are
+     * expelled. A UID may appear more than once.
+     */
     Stream<Long> mentioned() {
       Stream<ClusterNode> further = Stream.concat(Stream.of(node), departed.stream());
       return Stream.concat(members.stream(), further.map(ClusterNode::uid));
@@ -93,14 +105,16 @@ public sealed interface DowningMessage {
    * The arbiter's answer to a report.
    *
    * @param epoch the epoch of the arbiter's group, never 0
-   * @param echoNanos the report's send time, or an earlier one if the leader's own lease has ended
+   * @param echoNanos the start of the lease on the node's clock. It is the report's send time, or
+   *     an earlier time if the leader's own lease has ended
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
    * @param isPatient false if the node must use the timeouts of 0.3.0, because a member of that
    *     release could become leader
    * @param isBarred true if the node is about to be expelled
-   * @param holdsShards true while the handoff of some node is overdue
+   * @param holdsShards true if the node must start no shards, because the handoff of some node is
+   *     overdue
    * @param handedOff the UIDs of those departed nodes whose handoff is complete
    * @param strangers the UIDs of those Cluster members that are neither admitted nor expelled. The
    *     arbiter needs their addresses to expel them

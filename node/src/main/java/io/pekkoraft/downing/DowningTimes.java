@@ -3,19 +3,20 @@ package io.pekkoraft.downing;
 import io.pekkoraft.rules.ClockDrift;
 
 /**
- * The durations of the protocol, in nanoseconds. {@code reference.conf} explains them.
+ * The durations of the downing protocol, in nanoseconds. {@code reference.conf} explains them.
  *
- * <p>When a node's lease has ended, the arbiter waits before it expels the node. During the
+ * <p>When a node's lease has ended, the {@link Arbiter} waits before it expels the node. During the
  * <em>short wait</em> the node closes its <em>gate</em>, which stops message delivery to its
  * entities and singletons. Their handlers therefore never overlap with those of their replacements
  * on other nodes. The <em>long wait</em> also lets a running node stop all its other work.
  *
  * <p>Nodes use the shorter timeouts of release 0.3.0 while a member of that release is present.
- * That member could become the arbiter, and would wait only for those timeouts.
+ * That member could become the arbiter, and would expel a node as soon as those shorter timeouts
+ * have passed.
  *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
- * @param olderStopAfterNanos the value of {@code stop-after} in release 0.3.0 with the same
- *     configuration
+ * @param olderStopAfterNanos the value of {@code stop-after} that release 0.3.0 would use with the
+ *     same configuration
  */
 public record DowningTimes(
     long electionNanos,
@@ -29,10 +30,15 @@ public record DowningTimes(
   /** The default of {@code stop-after} in 0.3.0, and the longest time that the gate stays open. */
   public static final long SHORT_NANOS = SECOND;
 
-  /** The Split Brain Resolver ends a node that is cut off after about this time. */
+  /**
+   * The approximate time after which the Split Brain Resolver terminates a node that is cut off.
+   */
   static final long RESOLVER_ENDS_NANOS = 25 * SECOND;
 
-  /** The resolver waits this long before it decides, and again before it moves the work. */
+  /**
+   * The Split Brain Resolver waits this long before it downs a node, and as long again before the
+   * node's shards and singletons move.
+   */
   static final long RESOLVER_MARGIN_NANOS = 20 * SECOND;
 
   /**
@@ -73,7 +79,8 @@ public record DowningTimes(
 
   /**
    * How long a node that has left may keep working after its removal. With the default settings
-   * this is the resolver's margin, and it grows in proportion with {@code stop-after}.
+   * this equals {@link #RESOLVER_MARGIN_NANOS}. It grows in proportion to a longer {@code
+   * stop-after}.
    */
   long removalMarginNanos() {
     return Math.min(stopAfterNanos, Math.max(RESOLVER_MARGIN_NANOS, stopAfterNanos / 9 * 4));
@@ -86,32 +93,32 @@ public record DowningTimes(
   }
 
   /**
-   * Returns the time after the end of a lease by which the gate has closed and the handler grace
-   * has passed.
+   * Returns how long after the end of a lease it takes for the gate to close and for running
+   * message handlers to finish.
    */
   long shortWaitNanos() {
     return Math.min(stopAfterNanos, SHORT_NANOS) + graceNanos();
   }
 
-  /** Returns the time after the end of a lease by which a running node has stopped its work. */
+  /** Returns how long after the end of a lease it takes for a running node to stop all its work. */
   long longWaitNanos() {
     return stopAfterNanos + graceNanos();
   }
 
   /**
-   * Returns the maximum age of the last quorum acknowledgement at which the arbiter still acts. It
-   * covers the whole time in which a granted lease could open a gate.
+   * Returns how long the arbiter keeps acting after a majority last confirmed its leadership. This
+   * is at least as long as a lease that it grants could keep a gate open.
    */
   long proofNanos() {
     return Math.max(gapNanos(), electionNanos + shortWaitNanos());
   }
 
-  /** Returns the longest interruption of the arbiter that does not restart the long wait. */
+  /** Returns how long the arbiter may be interrupted before it has to begin the long wait again. */
   long gapNanos() {
     return Math.max(electionNanos, stopAfterNanos / 10);
   }
 
-  /** How long nodes have to report after an outage. */
+  /** Returns the time that nodes are given to report to the arbiter after an outage. */
   long reconnectNanos() {
     return Math.max(longWaitNanos(), shortWaitNanos() + healWithinNanos);
   }

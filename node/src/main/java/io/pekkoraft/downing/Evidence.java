@@ -8,8 +8,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Finds the admitted nodes that appear to be dead, and so can be expelled without the long wait of
- * {@link DowningTimes}. The evidence can be wrong, so the short wait always applies.
+ * Finds the nodes in the {@link Roster} that appear to be dead. The {@link Arbiter} can expel them
+ * without {@linkplain DowningTimes#longWaitNanos waiting for a running node to stop its work}. The
+ * evidence can be wrong, so the arbiter always {@linkplain DowningTimes#shortWaitNanos waits for
+ * message handlers to finish}.
  */
 final class Evidence {
   private final DowningTimes times;
@@ -40,7 +42,8 @@ final class Evidence {
     List<ClusterNode> admitted = roster.admitted();
     long reporting = admitted.stream().filter(recent::containsKey).count();
     boolean allHaveRestarted = allHaveRestarted(reporting, roster, recent, nowNanos);
-    // A firewall also refuses connections, so refusals must not expel most nodes at once.
+    // A refused connection suggests a crash, but a firewall can cause it too. So refusals count
+    // only while at least half of the nodes still report.
     boolean believesRefusals = 2 * reporting >= admitted.size();
     return admitted.stream()
         .filter(node -> tracker.hasMissedRenewals(node, nowNanos))

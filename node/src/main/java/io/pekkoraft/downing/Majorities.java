@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the groups keep their majorities without certain nodes. Expelling a node also
- * stops the members in its process.
+ * Decides whether the Raft groups would keep their majorities without certain Cluster nodes. This
+ * matters because expelling a node also stops the Raft members in its process.
  *
  * @param running the addresses of the processes that are known to be running
  */
@@ -69,8 +69,9 @@ public record Majorities(List<Group> groups, Set<String> running) {
 
   /**
    * Merges the views of several processes. A member that is cut off knows no leader, and without a
-   * known leader witnesses do not count towards a majority. Such a leaderless view is therefore
-   * dropped if another process knows a leader for each of its groups with that configuration.
+   * known leader witnesses do not count towards a majority. A group without a known leader is
+   * therefore dropped if another process has groups with the same configuration and knows the
+   * leaders of all of them.
    *
    * @param views the groups of each process
    */

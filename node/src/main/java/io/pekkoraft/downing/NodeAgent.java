@@ -25,21 +25,25 @@ import org.jspecify.annotations.Nullable;
  * committed expulsions. When the lease expires, the agent first pauses and later stops the node's
  * entities and singletons. It never downs another node by its own decision.
  *
- * <p>A node is permanently bound to one epoch of the coordination group, taken from the local
- * member or else from the first verdict. It ignores leases and expulsions of other epochs, which
- * may have forgotten that this node was expelled. The node terminates when it gets a verdict from a
- * successor epoch, or gets verdicts only from an unrelated epoch. Its process can then restart as a
- * new node. {@link Arbiter} has the rest of the safety argument.
+ * <p>The agent sends each {@link Report} to the {@link Arbiter}, which answers with a {@link
+ * Verdict}. A node is permanently bound to one epoch of the coordination group. It takes that epoch
+ * from the Raft member in its process, or else from the first verdict. It ignores leases and
+ * expulsions from other epochs, because those epochs may have forgotten that this node was
+ * expelled. The node terminates when it gets a verdict from an epoch that has replaced its own, or
+ * gets verdicts only from an unrelated epoch. Its process can then restart as a new node. {@link
+ * Arbiter} has the rest of the safety argument.
  *
- * <p>A node also terminates if it could never learn of its expulsion. There are two such cases: the
- * node has stopped its work and is on the losing side of a network partition, by the Split Brain
- * Resolver's rule; or most nodes with an arbiter have quarantined it. A missing lease alone never
- * terminates a node, because a slow election would then terminate all nodes.
+ * <p>A node also terminates if it could never learn of its expulsion. There are two such cases. In
+ * the first, the node has stopped its work, and the Split Brain Resolver's rule puts it on the
+ * losing side of a network partition. In the second, most of the nodes that can run the arbiter
+ * have quarantined it. A missing lease alone never terminates a node, because a slow election would
+ * then terminate all nodes.
  *
  * <p>If the phases of a coordinated shutdown time out, Pekko removes the node even though its work
  * may still be running. So a node reports that it has given up its lease only if its entities and
  * singletons have stopped in time. Otherwise the other nodes wait until the node appears to be
- * dead, or until the removal margin has passed.
+ * dead, or until the <em>removal margin</em> has passed. That margin is the time for which a node
+ * may keep working after its removal.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -57,7 +61,7 @@ public final class NodeAgent {
     ENDED
   }
 
-  /** The time without a lease that one unit of running time makes up for. */
+  /** Each nanosecond with a lease reduces {@link #arrearsNanos} by this many nanoseconds. */
   private static final int RECOVERY_RATE = 3;
 
   private final ClusterNode self;
@@ -70,12 +74,14 @@ public final class NodeAgent {
   private final Set<ClusterNode> expelled = new HashSet<>();
   private final Set<ClusterNode> quarantinedBy = new HashSet<>();
 
-  /** The end of the removal margin of each departed node that has left without being downed. */
+  /**
+   * The time at which the removal margin ends, for each node that has left without being downed.
+   */
   private final Map<ClusterNode, Long> marginEndNanos = new LinkedHashMap<>();
 
   /**
-   * The departed nodes whose handoff is complete. They are remembered here because a later leader
-   * may never get their reports.
+   * The departed nodes whose entities have all stopped in time. They are remembered here because a
+   * later leader may never get their reports.
    */
   private final Set<ClusterNode> handedOff = new HashSet<>();
 
@@ -88,8 +94,8 @@ public final class NodeAgent {
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late to be used. The arbiter's long wait
-   * never begins before this time.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter's wait for
+   * this node to stop its work never begins before this time.
    */
   private long grantedNanos;
 
@@ -98,7 +104,7 @@ public final class NodeAgent {
   private State state = State.WAITING;
   private long epoch;
 
-  /** True if a successor of the node's epoch has answered. */
+  /** True if a verdict has arrived from an epoch that has replaced the node's own. */
   private boolean isReplaced;
 
   /** False if the node must use the timeouts of release 0.3.0, according to the latest verdict. */
@@ -112,12 +118,12 @@ public final class NodeAgent {
   private long lackedNanos;
 
   /**
-   * The time without a lease that the node has not made up for. Unlike {@link #lackedNanos}, it
-   * outlasts an occasional lease.
+   * The accumulated time without a lease, which shrinks again while the node runs. Unlike {@link
+   * #lackedNanos}, it is not reset by a single lease.
    */
   private long arrearsNanos;
 
-  /** The time without a lease on the losing side of a partition. */
+  /** How long the node has been on the losing side of a network partition without a lease. */
   private long losingNanos;
 
   private long tickedNanos;
@@ -130,11 +136,12 @@ public final class NodeAgent {
 
   private final Map<ClusterNode, Long> unreachableSinceNanos = new HashMap<>();
 
-  /** When the node's own epoch last answered. */
+  /** The time at which the last verdict from the node's own epoch arrived. */
   private long answeredNanos;
 
   /**
-   * The node reports its latest outage until this time, so that the next leader learns of it too.
+   * After a long time without a lease, the node keeps reporting that outage until this time, so
+   * that the next leader learns of it too.
    */
   private long reconnectedByNanos;
 
@@ -167,14 +174,14 @@ public final class NodeAgent {
     return isPatient ? configured : configured.older();
   }
 
-  /** Whether a handler may begin. */
+  /** Whether an entity or a singleton may begin to handle a message. */
   public boolean mayRun(long nowNanos) {
     return nowNanos - openUntilNanos < 0 && resigned == null;
   }
 
   /**
-   * Returns true if a singleton may start. A node that Pekko has downed or removed may still run
-   * the singleton until that node is expelled.
+   * Returns true if a singleton may start. It must wait until every node that Pekko has downed or
+   * removed is expelled, because such a node may still be running the singleton.
    */
   public boolean mayStart(long nowNanos) {
     return mayRun(nowNanos) && departed.isEmpty();
@@ -182,8 +189,9 @@ public final class NodeAgent {
 
   /**
    * Returns true if a shard may start. Shards do not wait for a departed node that has only
-   * singletons left. They wait for overdue entities even before the removal, because the shard
-   * coordinator can learn of a removal before this node does.
+   * singletons left. If the entities of a leaving node have not stopped in time, shards wait even
+   * before that node is removed, because the shard coordinator can learn of the removal before this
+   * node does.
    */
   public boolean mayStartShard(long nowNanos) {
     return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
@@ -258,8 +266,8 @@ public final class NodeAgent {
   }
 
   /**
-   * Terminates this node if it runs no work and most Cluster nodes with an arbiter have quarantined
-   * it.
+   * Terminates this node if it runs no work and is quarantined by most of the Cluster nodes that
+   * can run the arbiter.
    *
    * @param arbiters the addresses of the processes with a member of the coordination group
    * @param isConnected tests whether an address has a direct connection, which a quarantine does
@@ -285,7 +293,7 @@ public final class NodeAgent {
     cluster.down(self);
   }
 
-  /** Gives the lease up for good, so that the others need not wait for it to end. */
+  /** Gives up the lease for good, so that the other nodes need not wait for the lease to expire. */
   public void resign(Cause cause) {
     if (resigned == null) {
       resigned = cause;
@@ -340,7 +348,8 @@ public final class NodeAgent {
         cluster.hasFailedMember(),
         resigned != null && hasWorkEnded() && !hasAbortedWork() ? resigned : null,
         members.stream().map(ClusterNode::uid).toList(),
-        // Pekko tells a terminating node that all nodes are removed, which must not be reported.
+        // Pekko tells a terminating node that all other nodes are removed. They are not, so this
+        // node must not report them as departed.
         resigned == null ? List.copyOf(departed) : List.of(),
         unreachable,
         true,
@@ -359,9 +368,9 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if the node has been paused for half of {@code heal-within}, at once or with short
-   * interruptions. The node then reports that it lacks a lease, so that the arbiter prefers it when
-   * choosing nodes to expel for broken links.
+   * Returns true if the node has been paused for half of {@code heal-within}, continuously or with
+   * short interruptions. The node then reports that it lacks a lease, so that the arbiter prefers
+   * it when choosing nodes to expel for broken links.
    */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED
@@ -411,9 +420,10 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if an expulsion arrives before the removal margin has passed. An arbiter before
-   * 0.5.0 ignores the margin, and expels a busy node that has left as {@code DOWNED}. This node
-   * then waits for the margin itself; later verdicts repeat the expulsion.
+   * Returns true if an expulsion arrives before the removal margin has passed. Before release
+   * 0.5.0, the arbiter ignores the margin. It expels a node that has left even if that node is
+   * still busy, and gives the cause {@code DOWNED}. This node then ignores the expulsion until the
+   * margin has passed. Nothing is lost, because later verdicts repeat the expulsion.
    */
   private boolean isEarly(Expulsion expulsion, long nowNanos) {
     return expulsion.cause() == Cause.DOWNED
@@ -443,9 +453,9 @@ public final class NodeAgent {
 
   /**
    * Terminates the node if it should restart in the other epoch. An unrelated epoch may be
-   * obsolete, so it must not terminate the node during an ordinary election. A process with a
-   * member of the node's own epoch keeps running: that group may need the member, and a restart
-   * would change nothing.
+   * obsolete, so its verdicts count only if the node's own epoch has been silent for longer than an
+   * ordinary election. The node keeps running if its process has a Raft member in the node's own
+   * epoch. That member's group may need it, and a restart would change nothing.
    */
   private void onOtherEpoch(Relation other, long nowNanos) {
     isReplaced |= other == Relation.SUCCESSOR;
@@ -477,7 +487,8 @@ public final class NodeAgent {
 
   /** To be called at every heartbeat interval. */
   public void tick(long nowNanos) {
-    // Do not count a freeze: the node could not request a lease, and may still get one.
+    // Do not count time in which the process was frozen. The node could not request a lease then,
+    // and may still get one.
     long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
     runningNanos += mayRun(nowNanos) ? ranNanos : 0;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
@@ -492,7 +503,8 @@ public final class NodeAgent {
     if (state == State.PAUSED && hasWaitedEnough(nowNanos)) {
       giveUp(nowNanos);
     }
-    // After a freeze the failure detector suspects everybody for a moment.
+    // The node must stay on the losing side for some time, because the failure detector briefly
+    // suspects all other nodes after this process was frozen.
     losingNanos = lackedNanos > 0 && isOnLosingSide() ? losingNanos + ranNanos : 0;
     boolean hasLost =
         lackedNanos >= DowningTimes.RESOLVER_ENDS_NANOS

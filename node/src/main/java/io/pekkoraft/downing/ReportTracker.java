@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 
 /**
  * Keeps the latest report of each node, and decides when a node counts as silent. Safety does not
- * depend on this decision, which only keeps the arbiter from expelling a node needlessly.
+ * depend on this decision, which only keeps the {@link Arbiter} from expelling a node needlessly.
  *
- * <p>The timeouts here restart at each election. The reports therefore also list the nodes that
- * have long been unreachable, so that frequent elections cannot keep a dead node from being
- * expelled. {@link Strangers} deals with nodes that have never reported.
+ * <p>The timeouts here restart at each election. Frequent elections could thus keep a dead node
+ * from being expelled. To prevent that, the reports also list the nodes that have been unreachable
+ * for a long time. {@link Strangers} deals with nodes that have never reported.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}
@@ -34,7 +34,7 @@ final class ReportTracker {
 
   private long lastReportNanos;
 
-  /** The time at which reports last resumed after a period without any. */
+  /** The last time at which reports began to arrive again after a period without any. */
   private long isolationEndNanos;
 
   /** The nodes that were admitted when reports last resumed. */
@@ -79,14 +79,17 @@ final class ReportTracker {
     return recent;
   }
 
-  /** Returns true if the node has not reported for its lease duration plus the short wait. */
+  /**
+   * Returns true if the node has not reported for its lease duration plus {@link
+   * DowningTimes#shortWaitNanos}.
+   */
   boolean hasMissedRenewals(ClusterNode node, long nowNanos) {
     return isLate(node, times.shortWaitNanos(), nowNanos);
   }
 
   /**
-   * Returns true if the node has not reported for its lease duration plus the long wait, and has
-   * had time to reconnect.
+   * Returns true if the node has not reported for its lease duration plus {@link
+   * DowningTimes#longWaitNanos}, and has had time to reconnect.
    */
   boolean isSilent(ClusterNode node, long nowNanos) {
     return isLate(node, times.longWaitNanos(), nowNanos) && !mayReconnect(node, nowNanos);
@@ -113,7 +116,7 @@ final class ReportTracker {
         .anyMatch(one -> !one.report().canWait() && which.test(one.report().node()));
   }
 
-  /** The nodes whose latest report has this state. */
+  /** The nodes whose latest report has this {@link HandOff} state. */
   List<ClusterNode> withHandOff(HandOff state) {
     return heard.values().stream()
         .map(Heard::report)

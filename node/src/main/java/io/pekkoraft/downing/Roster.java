@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
  * form the Cluster that the coordination group serves.
  *
- * <p>Each node is stored as an ordinary table entry. No session holds or offers the entry's name,
- * so a leader without downing support leaves the entry unchanged. An additional entry records the
- * epoch of the roster.
+ * <p>Each node is stored as an ordinary table entry. No process uses the entry's name for a
+ * singleton or a lease, so a leader without downing support leaves the entry unchanged. An
+ * additional entry records the epoch of the roster.
  *
  * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node
  * lists it as a Cluster member.
@@ -63,8 +63,8 @@ public final class Roster {
   }
 
   /**
-   * Returns true if this epoch has taken over the roster. Until then the roster is inherited or
-   * empty.
+   * Returns true if the roster is recorded as belonging to this epoch. Until then, it is empty or
+   * inherited from an earlier epoch.
    */
   boolean belongsTo(long epoch) {
     TableEntry entry = table.entry(EPOCH);
@@ -111,7 +111,7 @@ public final class Roster {
     return new TableCommand.Remove(name, token(name));
   }
 
-  /** Whether the entry has changed since the command was made. */
+  /** Whether the command's table entry has changed since the command was created. */
   boolean hasSettled(TableCommand command) {
     return token(command.name()) != command.expectedToken();
   }

@@ -10,14 +10,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which side restarts if some reporting nodes are not in the served Cluster. Such a
- * <em>foreign</em> node is in a second Cluster, or its seed node failed before gossiping the join.
- * A restart is needed, because a node can join only once.
+ * Decides which nodes must restart if the {@link Arbiter} gets reports from nodes outside the
+ * Cluster that it serves. Such a <em>foreign</em> node is in a second Cluster, or its seed node
+ * failed before telling the other nodes that it had joined. A restart is needed, because a node can
+ * join a Cluster only once.
  *
- * <p>Usually the foreign nodes restart. But voters are usually the seed nodes, so if the served
- * Cluster has none, a restarted voter would rejoin the other voters and be expelled again. In that
- * case the served Cluster yields to a larger one with most voters. The winner has voters, so it
- * does not yield in turn.
+ * <p>Normally the foreign nodes restart. That does not help if the served Cluster has no Raft
+ * voter. The voters are usually the seed nodes, so a restarted voter would rejoin the other voters
+ * and be expelled again. In that case the served nodes restart instead, provided that another
+ * Cluster is larger and has a majority of the voters. That Cluster is served next. Because it has
+ * voters, it is never displaced in the same way.
  */
 final class SecondClusters {
   private final long patienceNanos;
@@ -34,7 +36,7 @@ final class SecondClusters {
   /**
    * Returns the nodes to expel now, which are either some foreign nodes or all served nodes.
    *
-   * @param served the admitted nodes, including those that are silent
+   * @param served the nodes of the served Cluster, including those that no longer report
    * @param holders the recent reports of the nodes that are granted leases
    * @param foreign the recent reports of the foreign nodes of this epoch
    */
@@ -65,7 +67,10 @@ final class SecondClusters {
         .toList();
   }
 
-  /** Returns true if one Cluster among the reports has most voters, and more nodes than served. */
+  /**
+   * Returns true if one of the foreign Clusters has a majority of the voters, and more nodes than
+   * the served Cluster.
+   */
   private static boolean hasWinner(
       List<Report> foreign, List<ClusterNode> served, Majorities groups) {
     for (Report report : foreign) {

@@ -7,12 +7,14 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Finds the members of the served Cluster that never ask for a lease, usually because their list of
- * Raft members is wrong. Sharding gives such a node shards, which it cannot run. The node does not
- * end by itself, because it cannot tell a wrong list from an outage of the group.
+ * Finds <em>strangers</em>: nodes that have joined the Cluster but never ask the {@link Arbiter}
+ * for a lease, usually because their list of Raft members is wrong. Sharding gives such a node
+ * shards, which it cannot run. The node does not terminate by itself, because it cannot tell a
+ * wrong list from an outage of the coordination group.
  *
  * <p>A misconfigured node can also form a coordination group of its own, to which all healthy nodes
- * are strangers. So one or two lease holders act only if they outnumber the strangers.
+ * are strangers. So if only one or two nodes hold leases, strangers are expelled only if the lease
+ * holders outnumber them.
  */
 final class Strangers {
   private static final int TRUSTED_HOLDERS = 3;

@@ -94,7 +94,10 @@ final class ActorPorts implements NodePorts {
     this.snapshots = new SnapshotTransferTimer(time::monotonicNanos, observer);
   }
 
-  /** Omits the sleep feature if this member must not sleep, which keeps the whole group awake. */
+  /**
+   * Omits the sleep feature if this member must not suspend its heartbeats when idle. The whole
+   * group then stays awake.
+   */
   @Override
   public long features() {
     return sleep.isGiven() ? features : Feature.SLEEP.removeFrom(features);
@@ -144,8 +147,8 @@ final class ActorPorts implements NodePorts {
   }
 
   /**
-   * Compacts the log. Old snapshot files are deleted only after the new descriptor is stored,
-   * because recovery may need the previous snapshot until then.
+   * Compacts the log. Old snapshot files are deleted only after the new snapshot's descriptor is
+   * stored, because recovery may need the previous snapshot until then.
    */
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {

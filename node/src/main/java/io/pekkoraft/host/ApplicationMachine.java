@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adapts the application's state machine to the applier. */
+/**
+ * Adapts the application's state machine to {@link MachineAdapter}, through which committed entries
+ * are applied.
+ */
 record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace pace)
     implements MachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);

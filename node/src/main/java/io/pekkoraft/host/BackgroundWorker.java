@@ -31,7 +31,7 @@ final class BackgroundWorker {
                   }),
               name,
               DispatcherSelector.sameAsParent());
-      owner.watch(actor); // if it fails, so do the owner and the member
+      owner.watch(actor); // if the child fails, the parent and the whole member fail too
     }
     actor.tell(task);
   }

@@ -32,8 +32,8 @@ final class Backups {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
   /**
-   * How often to try opening a snapshot. An attempt fails if a newer snapshot has just replaced the
-   * file.
+   * How many times to try opening a snapshot. An attempt fails if a newer snapshot has just
+   * replaced the file.
    */
   private static final int ATTEMPTS = 5;
 

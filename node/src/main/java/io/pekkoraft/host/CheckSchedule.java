@@ -5,10 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Schedules the check of a {@link CheckedState} soon after the state has changed. The state may be
- * mutable, so a check blocks commands. Each check is therefore followed by a pause of 1,000 times
- * its duration. The pause is capped at 50 seconds, unless checks would then take more than 1% of
- * the time.
+ * Schedules the check that a {@link CheckedState} survives being written to a snapshot and read
+ * back. The check runs soon after the state has changed. The state may be mutable, so a check
+ * blocks commands. To limit that cost, the next check waits for a pause of 1,000 times the duration
+ * of a check. The pause is capped at 50 seconds, unless checks would then take more than 1% of the
+ * time.
  */
 final class CheckSchedule {
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -28,7 +28,8 @@ public final class EventStreams {
             (queue, ended) -> {
               Runnable detach =
                   listeners.attach(event -> offer(queue, event), () -> end(queue::complete));
-              // Without an executor, this stage runs callbacks on the common pool.
+              // Pass a direct executor, because this stage would otherwise run the callback on the
+              // common pool.
               var unused = ended.whenCompleteAsync((done, failure) -> detach.run(), Runnable::run);
               return NotUsed.getInstance();
             });

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resources that all members in a process share: the transport, the event loop, the timer for
- * request deadlines, the request credits, the heap for logs and flight records, and the bandwidth
- * for snapshots. {@link RaftNode} builds a member from these parts. Each actor system has one
- * instance. Thread-safe.
+ * request deadlines, the limit on pending requests ({@link RequestCredits}), the heap for logs and
+ * flight recorders, and the bandwidth for snapshots. {@link RaftNode} builds a member from these
+ * parts. Each actor system has one instance. Thread-safe.
  */
 public final class Host implements Extension {
   private static final Id ID = new Id();
@@ -65,7 +65,8 @@ public final class Host implements Extension {
   /**
    * Starts listening for other processes, if not listening yet. Blocks.
    *
-   * @param directory stores the listen addresses; null if they are not stored
+   * @param directory the directory in which the listen addresses are stored, or null to not store
+   *     them
    * @throws IllegalStateException if listening fails; the message names the setting
    */
   public void open(@Nullable Storage directory) {
@@ -107,7 +108,7 @@ public final class Host implements Extension {
   }
 
   /**
-   * Creates a member's request queue, which draws on the credits of the process.
+   * Creates a member's request queue, whose requests count against the limit of the whole process.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */

@@ -36,8 +36,8 @@ public interface HostedMember extends RaftGroup, DirectProposals {
   CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
 
   /**
-   * Suspends commands at this leader until {@link #releaseWrites} is called with the same id, for
-   * at most {@code longest}.
+   * Makes this leader hold back new commands until {@link #releaseWrites} is called with the same
+   * id, or until {@code longest} has passed.
    *
    * @return the index of the leader's last entry; the stage fails if this member is not the leader
    */
@@ -45,7 +45,7 @@ public interface HostedMember extends RaftGroup, DirectProposals {
 
   void releaseWrites(long id);
 
-  /** Returns an index at least as high as that of every entry committed before this call. */
+  /** Returns an index that is at least the group's commit index at the time of this call. */
   CompletionStage<Long> currentIndex(Duration timeout);
 
   /**

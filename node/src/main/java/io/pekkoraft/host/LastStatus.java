@@ -37,8 +37,8 @@ final class LastStatus {
   }
 
   /**
-   * Returns the cached status without a leader. The role is FAILED if the actor has stopped or has
-   * not answered for a long time.
+   * Returns the cached status, with the leader set to unknown. The role is FAILED if the actor has
+   * stopped or has not answered for a long time.
    */
   synchronized RaftStatus silent() {
     long now = clock.getAsLong();

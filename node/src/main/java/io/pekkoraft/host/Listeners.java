@@ -195,8 +195,9 @@ public final class Listeners implements NodeObserver {
   }
 
   /**
-   * Clears the known leader, with two exceptions: this member has become the leader, or it has
-   * changed from a non-leader role to follower without a newer term.
+   * Clears the known leader when the role changes, with two exceptions. The leader is kept if this
+   * member has become the leader. It is also kept if the member has become a follower, was not the
+   * leader before, and has seen no newer term.
    */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {

@@ -65,8 +65,8 @@ final class LocalRaftGroup implements HostedMember {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   /**
-   * A requested snapshot is throttled in favour of client requests for the first quarter of its
-   * timeout.
+   * For the first quarter of its timeout, a requested snapshot is throttled so that it does not
+   * slow down client requests.
    */
   private static final int THROTTLED_SHARE = 4;
 

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The heap that the logs of all groups in a process share: {@code
  * pekko-raft.total-retained-log-bytes}. Each log is guaranteed an equal share, so no member waits
- * for another, and may also use memory that the others leave free. When the total is exceeded,
- * members above their share get a lower limit and trim their logs. Thread-safe.
+ * for another, and may also use memory that the others leave free. When the total is exceeded, the
+ * members that use more than their share get a lower limit and trim their logs. Thread-safe.
  */
 final class LogMemory {
   private static final String TOTAL = "pekko-raft.total-retained-log-bytes";
@@ -49,7 +49,7 @@ final class LogMemory {
     return new LogMemory(bytes);
   }
 
-  /** Adds a member, which counts until it closes its share. */
+  /** Adds a member and returns its share. The member is counted until that share is closed. */
   Share open() {
     count(1);
     return new Share();

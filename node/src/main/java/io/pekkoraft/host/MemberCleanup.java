@@ -80,16 +80,17 @@ final class MemberCleanup {
   }
 
   /**
-   * Returns a future that an actor completes when the cleanup is done and the member's actor name
-   * is free, so that the member can be restarted. It also completes when the actor system
-   * terminates.
+   * Returns a future that completes when the cleanup is done and the name of the member's actor is
+   * free, so that the member can be restarted. The cleanup actor completes it. It also completes
+   * when the actor system terminates.
    */
   CompletableFuture<Done> ended() {
     return ended;
   }
 
   /**
-   * Starts the cleanup actor. Call this first, so that the member's actor never runs without one.
+   * Starts the cleanup actor. Call this first, so that the member's actor never runs without a
+   * cleanup actor.
    *
    * @param nodeName the name that the member's actor will have
    */
@@ -97,7 +98,7 @@ final class MemberCleanup {
     ActorRef<Command> started =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
-            nodeName + "+cleanup-" + STARTED.incrementAndGet(), // no group's name has a plus
+            nodeName + "+cleanup-" + STARTED.incrementAndGet(), // group names cannot contain '+'
             host.deadlineDispatcher());
     actor = started;
     leaveHost = host.addMember(requestQueue, () -> started.tell(new Expire()));

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The timers of one member, which are scheduled messages to its actor.
  *
  * @param alignHeartbeat maps the requested delay of a heartbeat to the actual delay
- * @param election the member's place in the election queue; null if its elections are not paced
+ * @param election the member's place in the queue in which the groups of this process wait to start
+ *     elections, or null if this group never waits
  */
 record MemberTimers(
     TimerScheduler<NodeCommand> timers, LongUnaryOperator alignHeartbeat, @Nullable Turn election) {

@@ -5,12 +5,12 @@ import com.typesafe.config.ConfigException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Settings that have a value or are {@code off}. */
+/** Reads settings that either have a value or are {@code off}. */
 public final class OptionalSetting {
   private OptionalSetting() {}
 
   /**
-   * @param getter such as {@code Config::getDuration}
+   * @param getter reads the value, for example {@code Config::getDuration}
    * @return the value, or null if the setting is {@code off}
    * @throws ConfigException if the value is invalid; the message names the key
    */

@@ -67,7 +67,7 @@ final class OrderedStop {
    */
   void ifEndedBefore(CompletableFuture<?> answer, Runnable giveUp) {
     var unused =
-        CompletableFuture.anyOf(answer, ended) // unlike thenRun, leaks no callback in "ended"
+        CompletableFuture.anyOf(answer, ended) // ended.thenRun would leak one callback per call
             .thenRun(
                 () -> {
                   if (!answer.isDone()) {

@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Lets many groups take turns at one kind of work, such as elections. If all groups began at once,
- * each would time out and try again, and none might ever finish.
+ * each would time out and try again, possibly forever.
  *
  * <p>Groups get their turns in order and in batches. The pause after a batch grows with the
  * queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a
@@ -68,7 +68,7 @@ public final class Pacer {
 
     /**
      * Returns true if the member may do its work now. Otherwise it is told when to try again. A
-     * member that waits already keeps its place.
+     * member that is already waiting keeps its place in the queue.
      */
     public boolean take() {
       synchronized (Pacer.this) {

@@ -11,13 +11,13 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.ExecutionContexts;
 
 /**
- * The kinds of work at which the groups of a process take turns.
+ * Holds one {@link Pacer} for each kind of work at which the groups of a process take turns.
  *
- * @param starts forming a group, or reading its log
- * @param questions retrying the requests with which a node forms or joins a group
- * @param checks polling for the group's members and their addresses. Learners, witnesses and
- *     members without a leader poll continuously, so this queue can stay long
- * @param elections asking for votes
+ * @param starts paces forming a group and reading its log
+ * @param questions paces the retries of the requests with which a node forms or joins a group
+ * @param checks paces the polls for the group's members and their addresses. Learners, witnesses
+ *     and members without a leader poll continuously, so this queue can stay long
+ * @param elections paces the requests for votes
  */
 @InternalApi
 public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer elections) {
@@ -33,13 +33,13 @@ public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer election
                 .scheduler()
                 .scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run));
           } catch (IllegalStateException schedulerIsShutDown) {
-            // The actor system terminates, so nobody needs a turn any more.
+            // The actor system is terminating, so no group needs a turn any more.
           }
         };
     DispatcherSelector members = DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
     Executor loop = task -> system.dispatchers().lookup(members).execute(task);
-    // Forming a group also uses the default dispatcher, so those pacers measure the delay of both
-    // dispatchers. Elections must not depend on the default dispatcher.
+    // Forming a group also uses the default dispatcher, so the first three pacers measure the
+    // queueing delay of both dispatchers. Elections must not depend on the default dispatcher.
     Executor both = task -> system.executionContext().execute(() -> loop.execute(task));
     return new Pacers(
         new Pacer(STARTS_IN_BATCH, clock, scheduler, both),

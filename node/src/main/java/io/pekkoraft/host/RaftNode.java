@@ -403,7 +403,8 @@ public final class RaftNode {
 
   /**
    * Fails the member if the child actor stops, so that the member does not appear healthy without
-   * it. If the child has reported a specific failure, that report arrives first.
+   * it. If the child has reported a more specific failure before it stopped, the member receives
+   * that report first.
    */
   private static void failWith(ActorContext<NodeCommand> context, ActorRef<?> helper) {
     context.watchWith(

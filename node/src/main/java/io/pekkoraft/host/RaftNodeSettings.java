@@ -12,7 +12,7 @@ import java.nio.file.Path;
 /**
  * The parameters for starting a member.
  *
- * @param group the group that was formed
+ * @param group the identity that the group got when it was formed
  * @param self this member
  * @param incarnation the id of this member's data directory, as recorded in the group's
  *     configuration
@@ -24,10 +24,11 @@ import java.nio.file.Path;
  * @param protocol timeouts and limits, the same on all members
  * @param journalPlugin configuration path of the journal plug-in
  * @param snapshotPlugin configuration path of the snapshot-store plug-in that keeps the descriptors
+ *     of the snapshots
  * @param maxRequests the maximum number of pending client requests
  * @param witness true if this member keeps neither commands nor a state; the state machine is not
  *     used then
- * @param followsDeleted true if a group of this name was deleted from the data directory
+ * @param followsDeleted true if an earlier group with this name was deleted from the data directory
  */
 public record RaftNodeSettings(
     GroupIdentity group,

@@ -95,7 +95,8 @@ public final class SettingsReader {
   }
 
   /**
-   * Returns whether groups sleep only in a process with many members; see {@link SleepPermission}.
+   * Returns whether {@code sleep.after} is {@code auto}, so that groups sleep only in a process
+   * with many members; see {@link SleepPermission}.
    */
   static boolean sleepsAutomatically(Config full) {
     String key = PREFIX + "sleep.after";

@@ -12,12 +12,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Decides whether a member may sleep (suspend the heartbeats of its idle group), and after how much
  * idle time. Thread-safe.
  *
- * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. A
- * sleeping leader has no lease, but an application that never asked for sleep may rely on that
- * lease. So once the application checks the lease, the member keeps its group awake. The first
- * check blocks until the group has woken.
+ * <p>With {@code sleep.after = auto}, sleep is enabled as soon as the process runs many members. A
+ * sleeping leader's lease expires, but the application has not asked for sleep and may rely on the
+ * lease. So after the application has first checked the lease, the member keeps its group awake.
+ * The first check blocks until the group has woken.
  *
- * <p>The permission is never revoked, because other members may already have relied on it.
+ * <p>Once a member is allowed to sleep, that permission is never revoked, because other members may
+ * already have relied on it.
  */
 final class SleepPermission {
   private static final long POLL_NANOS = 200_000;

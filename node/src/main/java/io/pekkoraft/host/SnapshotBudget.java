@@ -21,8 +21,8 @@ final class SnapshotBudget {
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
-   * The lowest rate that may be configured for use under load. A lower rate would cause long waits,
-   * which {@link #hurry} cannot interrupt.
+   * The lowest allowed value of {@code snapshot-bytes-per-second-under-load}. A lower rate would
+   * cause long waits, which {@link #hurry} cannot interrupt.
    */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
 
@@ -97,8 +97,8 @@ final class SnapshotBudget {
   }
 
   /**
-   * Suspends the limit under load for an urgent snapshot. This applies to all snapshots, because
-   * the urgent one may be queued behind others.
+   * Suspends the under-load limit for the sake of an urgent snapshot. This applies to all
+   * snapshots, because the urgent one may be queued behind others.
    */
   synchronized void hurry(long untilNanos) {
     if (untilNanos - hurriedUntilNanos > 0) {
@@ -107,7 +107,7 @@ final class SnapshotBudget {
   }
 
   /**
-   * Suspends the limit under load while a member stops. Its snapshot writer needs a thread in order
+   * Suspends the under-load limit while a member stops. Its snapshot writer needs a thread in order
    * to stop, and the throttled writers of other members may occupy all threads.
    */
   void memberStops() {
@@ -115,14 +115,14 @@ final class SnapshotBudget {
   }
 
   /**
-   * Ends the suspension by {@link #memberStops}. The two calls must be paired, but may come in
-   * either order.
+   * Ends the suspension that {@link #memberStops} began. The two calls must be paired, but may come
+   * in either order.
    */
   void writerEnded() {
     stopping.decrementAndGet();
   }
 
-  /** Returns whether the limit under load currently applies. */
+  /** Returns whether the under-load limit currently applies. */
   boolean isThrottling(long nowNanos) {
     boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
     return loadedUntilNanos - nowNanos > 0 && !hurries;

@@ -15,9 +15,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots when it
- * has stored a newer one, so each round writes an entry, commits the store, and checks whether the
- * files are gone.
+ * Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots only
+ * when it has stored a newer one. So each round writes a log entry, has the state machine commit
+ * its database as a new snapshot, and checks whether the old files are gone.
  */
 final class SnapshotFileRemoval {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
@@ -30,13 +30,15 @@ final class SnapshotFileRemoval {
   private final CompletableFuture<Done> result = new CompletableFuture<>();
 
   /**
-   * The index of the first entry that a round wrote, or 0. All earlier snapshots must be removed.
+   * The index of the first entry that this removal has written, or 0 if there is none yet. All
+   * snapshots before that index must be removed.
    */
   private volatile long firstIndex;
 
   /**
    * @param write proposes a command that changes nothing
-   * @param commit commits the store at this entry or a later one, and releases older snapshots
+   * @param commit commits the database at the given index or a later one, and releases older
+   *     snapshots
    */
   SnapshotFileRemoval(
       ActorSystem<?> system,
@@ -55,8 +57,8 @@ final class SnapshotFileRemoval {
             system,
             result,
             timeout,
-            "the files of an earlier backup or transfer have not been removed: it may still be"
-                + " running, or the group has no leader");
+            "the files of an earlier backup or transfer have not been removed: that operation may"
+                + " still be running, or the group has no leader");
     round(FIRST_PAUSE);
     return limited;
   }

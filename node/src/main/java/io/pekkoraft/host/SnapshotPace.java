@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Throttles the writing of a member's snapshots to the {@link SnapshotBudget}, and aborts it when
- * the member stops.
+ * Throttles the writing of a member's snapshots to the {@link SnapshotBudget}, and aborts the
+ * writing when the member stops.
  */
 final class SnapshotPace {
   /** The number of bytes reserved from the budget at a time. */
@@ -42,7 +42,10 @@ final class SnapshotPace {
     };
   }
 
-  /** Returns a stream that discards its bytes, to pace work that only reads. */
+  /**
+   * Returns a throttled stream that discards its bytes. Work that only reads files can throttle
+   * itself by copying the bytes to this stream.
+   */
   OutputStream meter() {
     return new PacedStream(OutputStream.nullOutputStream());
   }

@@ -84,8 +84,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
   /**
-   * The snapshot of each part that arrived while this actor was pausing. The parts are rejected
-   * only after the pause, because the sender retries a rejected part immediately.
+   * This actor pauses after a failed write. The list has one element for each part that it must
+   * reject: the snapshot to which the part belongs. The parts are rejected only after the pause,
+   * because the sender retries a rejected part immediately.
    */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
@@ -172,7 +173,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     return waiting.size() == 1 ? onSendDue() : this;
   }
 
-  /** Releases due parts in order, because the receiver would mistake reordering for a lost part. */
+  /**
+   * Passes the parts whose delay is over to the member. They must stay in order, or the receiver
+   * would conclude that a part was lost.
+   */
   private Behavior<Command> onSendDue() {
     for (Waiting first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
       long leftNanos = first.untilNanos() - monotonicNanos.getAsLong();
