@@ -11,7 +11,7 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 
-/** Counts orders with Kafka Streams, whose default store is RocksDB. The test driver needs no broker. */
+/** Counts orders with Kafka Streams, which keeps the counts in RocksDB. No broker is needed. */
 final class Orders {
   private Orders() {}
 

@@ -4,7 +4,7 @@ import io.pekkoraft.journal.JournalMigration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Runs the steps named in the arguments, prints a line for each, and then halts as if the process had been killed. */
+/** Runs the steps named in the arguments, prints their results, and halts as if it were killed. */
 public final class Shop {
   private Shop() {}
 

@@ -11,7 +11,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
-/** An entity that stores each visit as an event in the replicated journal, and counts the events. */
+/** An entity that counts visits, and stores each one as an event in the replicated journal. */
 final class Visits extends EventSourcedBehavior<CompletableFuture<Integer>, String, Integer> {
   private Visits() {
     super(PersistenceId.of("Visits", "shop"));
