@@ -28,7 +28,8 @@ public class Shop {
   }
 
   /**
-   * Your application can call {@code start} and {@code propose} directly. This example calls them from the common pool to show that they also work on a thread whose class loader does not see this jar.
+   * Your code can call {@code start} and {@code propose} directly. This example uses the common
+   * pool to show that they also work on a thread whose class loader does not see this jar.
    */
   @Bean
   RaftGroup visitors(ActorSystem<Void> system) {

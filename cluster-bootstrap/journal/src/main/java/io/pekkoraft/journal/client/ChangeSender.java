@@ -141,8 +141,7 @@ final class ChangeSender {
     boolean hasEnough;
     synchronized (this) {
       GroupEpoch epoch = link.epoch(); // read first, so that count > epoch.firstCount()
-      long count =
-          link.nextCount(); // under the lock, so that an id's changes are queued in count order
+      long count = link.nextCount(); // under the lock, so that changes queue in count order
       change = new PendingChange(kind, id, epoch, snapshotBytes, value -> steps.make(count, value));
       JournalRequestException refusal =
           isSuccessor && epoch.mayBeOutdated(change.lane)
