@@ -208,8 +208,8 @@ public final class MigrateJournal implements Callable<Integer> {
 
   /**
    * Keeps this process out of the Pekko Cluster, unless the members need the Cluster to find each
-   * other. Also disables the downing provider's lease, which a process outside the Cluster would
-   * wait for in vain.
+   * other. Also disables the node lease, because a process outside the Cluster would wait for it
+   * forever.
    */
   private static Config withoutJoining(Config config) {
     if (config.getString("pekko-raft.addresses.from").equals("cluster")) {
@@ -223,8 +223,9 @@ public final class MigrateJournal implements Callable<Integer> {
   }
 
   /**
-   * Marks the mix of plugins as deliberate, because a migration needs them all. A node advises
-   * removing the others only if this setting comes from our included file.
+   * Suppresses the node's advice to remove the other persistence plugins, because a migration needs
+   * them. A node gives that advice only if {@code pekko-raft.journal.enabled} was set by including
+   * {@code pekko-raft-journal.conf}. So this sets the same value again, which changes its origin.
    */
   private static Config withOtherPlugins(Config config) {
     String enabled = "pekko-raft.journal.enabled";
@@ -260,7 +261,7 @@ public final class MigrateJournal implements Callable<Integer> {
     report.notes().forEach(note -> out.println("Note: " + Printable.of(note)));
   }
 
-  @SuppressWarnings("unchecked") // a class of another type fails at its first use
+  @SuppressWarnings("unchecked") // a tagger with other type arguments fails at its first use
   private JournalMigration migration(ActorSystem<?> system) throws ReflectiveOperationException {
     JournalMigration migration =
         JournalMigration.of(system, journal, snapshots, states).onProgress(this::print);

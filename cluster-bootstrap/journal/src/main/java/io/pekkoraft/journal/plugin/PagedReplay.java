@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during
  * the recovery, because the entity would otherwise recover a wrong state.
  *
- * <p>Taking over the persistence id before the snapshot is loaded would prevent that failure, but
- * would cost a second log entry for each recovery.
+ * <p>A recovery loads the snapshot first, and then makes this process the only writer of the
+ * persistence id. Until then, another instance of the entity can still delete events. Becoming the
+ * writer before the snapshot is loaded would prevent that, but would cost a second log entry for
+ * each recovery.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;
@@ -42,7 +44,7 @@ final class PagedReplay {
           }
         };
 
-    /** A page was delivered, and another one follows. */
+    /** Called when a page has been delivered and another one follows. */
     void endPage();
 
     /** Completes when the next event may be delivered. */
@@ -61,9 +63,11 @@ final class PagedReplay {
 
   /**
    * @param executor runs the receiver
-   * @param to at most the highest sequence number that the journal has reported for this id
+   * @param to the last sequence number to replay. It must not exceed the highest one that the
+   *     journal has reported for this id
    * @param snapshots the criteria with which the recovery loaded its snapshot, or null if unknown
-   * @param receiver gets the next event when its result for the previous one is complete
+   * @param receiver handles each event, and gets the next one only when its returned future has
+   *     completed
    */
   PagedReplay(
       JournalClient client,
@@ -94,8 +98,8 @@ final class PagedReplay {
       done.complete(null);
       return;
     }
-    // The first read is linearizable, because a follower may not know yet that the recovery's
-    // Open is committed.
+    // The first read is linearizable, because a follower may not yet have applied the Open command
+    // that made this process the writer of the id.
     ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
     if (!isFirst) {
       pace.endPage();
@@ -130,8 +134,9 @@ final class PagedReplay {
     if (isComplete || snapshots == null) {
       return CompletableFuture.completedFuture(null);
     }
-    // Pekko loads the snapshot before the id is opened. In between, the previous owner may have
-    // saved a newer one and deleted the events that it replaces.
+    // Pekko loads the snapshot before this process becomes the writer of the id. In between, the
+    // previous writer may have saved a newer snapshot and deleted the events that the snapshot
+    // covers.
     return client
         .loadSnapshot(id, snapshots.notBelow(from))
         .thenAccept(

@@ -25,7 +25,10 @@ final class RecoveringActors {
    */
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofHours(1);
 
-  /** A queue for each id, because two instances of an entity can recover at the same time. */
+  /**
+   * The actors by persistence id. Each id has a queue, because two instances of an entity can
+   * recover at the same time.
+   */
   private final Map<String, Deque<ActorRef>> actors = new HashMap<>();
 
   private final ExecutionContext executor;

@@ -10,9 +10,11 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the epoch in which each persistent actor has recovered. An actor that outlives a
- * restore may hold lost events. The group's fences know only processes, so they would let it write
- * again once another actor of its process has recovered the same id. Thread-safe.
+ * Remembers the epoch in which each persistent actor has recovered. An actor that keeps running
+ * during a restore may have applied events that the journal has lost, so it must not write again.
+ * The journal's group cannot enforce this alone, because it fences whole processes and not single
+ * actors. It would accept the actor's writes as soon as another actor in the same process had
+ * recovered the same id. Thread-safe.
  */
 final class RecoveryEpochs implements Extension {
   private static final ExtensionId<RecoveryEpochs> ID =
@@ -25,7 +27,10 @@ final class RecoveryEpochs implements Extension {
 
   private record Recovery(String id, long epoch) {}
 
-  /** A running actor holds its own reference, so an entry lasts as long as it is needed. */
+  /**
+   * The keys are weak. A running actor holds its own {@code ActorRef}, so its entry lasts for as
+   * long as it runs.
+   */
   private final Map<ActorRef, Recovery> recoveries = new WeakHashMap<>();
 
   private RecoveryEpochs() {}

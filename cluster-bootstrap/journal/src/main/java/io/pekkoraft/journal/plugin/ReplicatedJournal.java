@@ -58,16 +58,19 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Optional<OperatorException> refusal;
 
   /**
-   * Runs a task once this actor's mailbox is empty. By default the actor has a dispatcher with a
-   * single thread, so the task has to wait for the queued messages. This batches a burst of
-   * requests without the delay of a timer.
+   * Runs a task once this actor's mailbox is empty. By default the actor's dispatcher has a single
+   * thread, so the task has to wait until the actor has handled the queued messages. This batches a
+   * burst of requests without the delay of a timer.
    */
   private final Executor afterMailbox = context().dispatcher();
 
   /** The message that this actor is handling. */
   private @Nullable Object request;
 
-  /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
+  /**
+   * Called by Pekko Persistence with the plug-in's section of the configuration and the path of
+   * that section.
+   */
   public ReplicatedJournal(Config config, String path) {
     ExtendedActorSystem classic = (ExtendedActorSystem) context().system();
     this.system = Adapter.toTyped(classic);
@@ -136,8 +139,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Records the skipped sequence numbers if an event adapter throws. The whole batch is then
-   * rejected.
+   * If an event adapter throws, the whole batch is rejected. This override then records the batch's
+   * sequence numbers as skipped.
    */
   @Override
   public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
@@ -167,7 +170,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   /**
    * Stores the writes of one request, which all have the same persistence id.
    *
-   * @return the rejection of each write, if any. A member's thread may complete the stage
+   * @return for each write, the exception that rejected it, if any. The stage may complete on the
+   *     thread of a Raft member
    */
   private CompletionStage<List<Optional<Exception>>> write(
       @Nullable ActorRef writer, Iterable<AtomicWrite> messages) {
@@ -222,7 +226,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       Throwable cause = ScalaFutures.cause(thrown);
       if (cause instanceof JournalRequestException late
           && late.reason() == JournalRequestException.Reason.UNAVAILABLE) {
-        throw late; // nothing is wrong with the event
+        throw late; // a serializer's timeout is a failure, not a rejection
       }
       skip(write, follows);
       return Optional.of(
@@ -246,8 +250,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    * Returns the highest sequence number, and makes this process the only writer of the id. Pekko
    * calls this in every recovery.
    *
-   * @param ofSnapshot the sequence number of the entity's snapshot. That can be the number of a
-   *     rejected event, in which case the entity continues above the highest stored number
+   * @param ofSnapshot the sequence number of the entity's snapshot. It can be the number of a
+   *     rejected event, and so exceed the highest stored number. The entity then continues from the
+   *     snapshot's number
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {

@@ -38,7 +38,10 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   /** Whether an entity recovers from its events if its snapshot cannot be read. */
   private final boolean isOptional;
 
-  /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
+  /**
+   * Called by Pekko Persistence with the plug-in's section of the configuration and the path of
+   * that section.
+   */
   public ReplicatedSnapshotStore(Config config, String path) {
     ExtendedActorSystem classic = (ExtendedActorSystem) context().system();
     this.system = Adapter.toTyped(classic);

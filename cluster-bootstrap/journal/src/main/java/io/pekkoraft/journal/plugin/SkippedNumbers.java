@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks gaps in an entity's sequence numbers. A classic persistent actor continues after a
- * rejected event without reusing its number, but each write must state the last stored number.
- * Thread-safe.
+ * Tracks gaps in an entity's sequence numbers. After an event is rejected, a classic persistent
+ * actor continues with the next number, which leaves a gap. The gap has to be remembered, because
+ * each write must tell the journal the number of the last stored event. Thread-safe.
  */
 final class SkippedNumbers {
   /** The placeholder writer of a recovering entity, whose {@code writerUuid} is not known yet. */
@@ -27,8 +27,8 @@ final class SkippedNumbers {
   private final Map<Writer, Gap> gaps = new LinkedHashMap<>();
 
   /**
-   * Returns the last stored number before a write that begins at {@code first}, and forgets the
-   * gap.
+   * Returns the sequence number of the last stored event, for a write that begins at {@code first}.
+   * Forgets the writer's gap.
    */
   synchronized long take(String id, String writer, long first) {
     Gap gap = gaps.remove(new Writer(id, writer));

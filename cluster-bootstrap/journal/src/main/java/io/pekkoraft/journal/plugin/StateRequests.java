@@ -75,9 +75,11 @@ final class StateRequests<A> {
   }
 
   /**
-   * Rewrites an unchanged state with the next revision, and reads it again. This repeats until the
-   * state has the revision that {@link FailedDeletions} refuses. A newly recovered instance can
-   * then write again, while the instance whose deletion failed gets a conflict.
+   * Stores the same state again with the next revision, and reads it back. After a deletion at
+   * revision n has failed, {@link FailedDeletions} refuses writes of revision n + 1, which would
+   * also block a newly recovered instance of the entity. So this step repeats until the stored
+   * revision is n + 1. The new instance can then write, while the instance whose deletion failed
+   * gets a conflict.
    */
   private CompletionStage<Optional<EntityState>> storeAgain(
       JournalClient client, EntityState state) {
@@ -93,7 +95,8 @@ final class StateRequests<A> {
         .thenCompose(
             isReplaced -> {
               if (!isReplaced) {
-                return CompletableFuture.completedFuture(Optional.of(state)); // still readable
+                return CompletableFuture.completedFuture(
+                    Optional.of(state)); // the read still succeeds
               }
               failedDeletions.remove(id, revision);
               return read(client, id);
@@ -127,7 +130,7 @@ final class StateRequests<A> {
     return completions.handOver(stored.thenApply(nothing -> Done.done()));
   }
 
-  /** Throws if the change with this revision builds on a deletion that has failed. */
+  /** Returns the id's client. Throws if the previous revision was a deletion that failed. */
   private JournalClient clientForChange(String id, long revision) {
     if (failedDeletions.refuses(id, revision)) {
       throw new JournalRequestException(
@@ -158,8 +161,8 @@ final class StateRequests<A> {
   }
 
   /**
-   * Deletes a state, and delays the id's later requests until the deletion has finished. A {@code
-   * DurableStateBehavior} does not wait for its deletion.
+   * Deletes a state, and delays the id's later requests until the deletion has finished. The delay
+   * is needed because a {@code DurableStateBehavior} does not wait for its deletion.
    */
   private CompletionStage<Done> tombstone(String id, long revision) {
     return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, revision)));
@@ -182,7 +185,10 @@ final class StateRequests<A> {
         });
   }
 
-  /** Logs and wraps the failure. A {@code DurableStateBehavior} would silently ignore it. */
+  /**
+   * Wraps the failure. Also logs it, because a {@code DurableStateBehavior} silently ignores a
+   * failed deletion.
+   */
   private static CompletionException deletionFailed(String id, Throwable cause) {
     LOG.warn(
         "The deletion of the durable state '{}' failed: {}", Printable.of(id), cause.toString());

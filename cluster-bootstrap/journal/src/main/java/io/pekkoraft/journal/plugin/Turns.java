@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 final class Turns {
   interface Request<T> {
     /**
-     * @param sent allows the next request to start before the returned stage completes
+     * @param sent the callback to run once the request has been sent. It lets the next request
+     *     start before the returned stage completes
      */
     CompletionStage<T> begin(Runnable sent);
   }

@@ -1,6 +1,7 @@
 /**
  * The plug-ins through which Pekko Persistence uses the replicated journal: for events, snapshots
- * and durable state. They serialize, and leave everything else to the journal's client.
+ * and durable state. They serialize the application's objects, and leave everything else to the
+ * journal's client.
  */
 @InternalApi
 @NullMarked

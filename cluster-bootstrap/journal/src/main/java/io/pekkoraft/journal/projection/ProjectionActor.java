@@ -72,7 +72,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
 
   private boolean isChanging;
 
-  /** Whether the present run was stopped for a change. */
+  /** Whether the current run was stopped so that the stored offset can be changed. */
   private boolean isInterrupted;
 
   private int failures;
@@ -199,7 +199,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     isInterrupted = false;
     if (hasMoved) {
       hasMoved = false;
-      progress.forget(); // not earlier, so that a hanging handler still shows as stuck
+      progress.forget(); // reset only now, so that a hanging handler shows as stuck until then
     }
     try {
       Handler<E> handler = Objects.requireNonNull(plan.handlers().get(), "the handler is null");
@@ -259,10 +259,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
                           "The projection {} failed while it stopped",
                           Printable.of(plan.id().id()),
                           failure));
-      return goOn(); // store pending changes first, so that a successor on another node sees them
+      return goOn(); // store pending offset changes first, for a restart on another node
     }
     if (isInterrupted) {
-      return goOn(); // ignore any failure, since a lasting one recurs after the restart
+      return goOn(); // ignore any failure, since a permanent one will recur after the restart
     }
     if (ended.run().isPaused()) {
       isPaused = true;

@@ -12,7 +12,10 @@ import org.apache.pekko.projection.javadsl.MergeableOffsetSourceProvider;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.projection.javadsl.VerifiableSourceProvider;
 
-/** The parts and options of a projection. An empty option comes from the configuration. */
+/**
+ * The parts and options of a projection. If an option is empty, its value comes from the
+ * configuration.
+ */
 public record ProjectionPlan<O, E>(
     ProjectionId id,
     SourceProvider<O, E> source,
@@ -68,7 +71,7 @@ public record ProjectionPlan<O, E>(
     }
   }
 
-  /** Pekko's scheduler refuses delays of several months. */
+  /** Limits a duration to one day, because Pekko's scheduler refuses delays of several months. */
   private static Duration schedulable(Duration duration) {
     Duration longest = Duration.ofDays(1);
     return duration.compareTo(longest) > 0 ? longest : duration;

@@ -67,7 +67,10 @@ final class ProjectionRun<O, E> {
     this.record = new OffsetRecord<>(system, plan);
   }
 
-  /** Completes with the first failure, if there was one, when the handler is no longer in use. */
+  /**
+   * Starts the run. The stage completes when the run has ended and the handler is no longer in use.
+   * Its value is the first failure, if there was one.
+   */
   CompletionStage<Optional<Throwable>> start() {
     return recordingFailure(record.load().thenComposeAsync(this::runHandler, executor))
         .thenApply(ended -> Optional.ofNullable(firstFailure.get()));
@@ -123,8 +126,8 @@ final class ProjectionRun<O, E> {
   }
 
   /**
-   * Returns a source that starts at the end of the surviving history. It is used when the stored
-   * offset refers to an event that was lost in a restore or a recovery.
+   * Used when the stored offset refers to an event that was lost in a restore or a recovery.
+   * Returns a source that starts after the last offset that the journal has kept.
    */
   @SuppressWarnings("unchecked") // the caller has checked that the stored offset is an Offset
   private Source<E, NotUsed> sourceAfterLoss(JournalQueryException lost) {
@@ -137,7 +140,10 @@ final class ProjectionRun<O, E> {
     return sourceAfter(Optional.of((O) kept));
   }
 
-  /** Completes instead of failing, so that the offset of the work already done is stored. */
+  /**
+   * Makes the source complete normally when it fails, so that the offset of the work already done
+   * is still stored.
+   */
   private <T> Source<T, NotUsed> untilFailure(Source<T, NotUsed> source) {
     return source.recoverWithRetries(
         1,

@@ -34,7 +34,7 @@ public final class ScalaAdapters {
     return new Adapted<>(provider);
   }
 
-  /** Returns the provider that the application has passed. */
+  /** Returns the application's own provider, without any adapter around it. */
   static Object original(SourceProvider<?, ?> source) {
     return source instanceof Adapted<?, ?> adapted ? adapted.provider : source;
   }

@@ -11,10 +11,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.projection.BySlicesSourceProvider;
 
 /**
- * Keeps a projection from storing an offset after a partition that it reads was restored. In
- * version 1 of the state machine, that partition's new events could get lower offsets, and would be
- * skipped. {@link OffsetRecord} checks the partition that stores the offset, so this class is
- * needed only if the projection does not read that partition.
+ * Keeps a projection from storing an offset after a partition that it reads was restored. With
+ * version 1 of the journal's state machine, new events in the restored partition could get offsets
+ * below the stored one, and the projection would skip them. {@link OffsetRecord} already checks the
+ * partition that stores the offset. So this class is needed only if the projection reads its events
+ * entirely from other partitions.
  */
 final class SourceEpoch {
   private final JournalClient source;
@@ -25,9 +26,10 @@ final class SourceEpoch {
   }
 
   /**
-   * Returns the check if one is needed. It watches only one of the partitions that the projection
-   * reads. That is enough, because a query emits an offset only after the clocks of all its
-   * partitions have passed that offset.
+   * Returns a {@code SourceEpoch} if the projection needs one. It watches only one of the
+   * partitions that the projection reads. That is enough, because offsets are times on the
+   * partitions' clocks, and a query emits an offset only after the clocks of all its partitions
+   * have passed it.
    */
   static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
     List<JournalClient> sources =
@@ -39,7 +41,9 @@ final class SourceEpoch {
         : Optional.of(new SourceEpoch(sources.get(0)));
   }
 
-  /** The query itself reports a range that is not valid. */
+  /**
+   * Checks the slice range. An invalid range causes no error here, because the query reports it.
+   */
   private static boolean isValid(BySlicesSourceProvider range) {
     return 0 <= range.minSlice()
         && range.minSlice() <= range.maxSlice()

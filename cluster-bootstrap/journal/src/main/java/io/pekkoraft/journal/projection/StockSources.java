@@ -10,9 +10,9 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
  */
 final class StockSources {
   /**
-   * The providers are private classes nested in these types. They are matched by name, because
-   * their libraries are optional and no interface distinguishes them from an application's
-   * provider.
+   * The providers are private classes nested in these types. The providers are recognized by their
+   * class names, because their libraries are optional and no interface distinguishes them from an
+   * application's provider.
    */
   private static final Set<String> FACTORIES =
       Set.of(

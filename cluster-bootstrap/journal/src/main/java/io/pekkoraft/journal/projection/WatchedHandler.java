@@ -12,7 +12,10 @@ import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a handler to report its progress and to track its unfinished envelope. */
+/**
+ * Wraps a handler to report its progress, and to remember the envelope that it has not finished
+ * processing.
+ */
 final class WatchedHandler<E> extends Handler<E> {
   private final Handler<E> handler;
   private final SourceProvider<?, E> source;
@@ -58,8 +61,8 @@ final class WatchedHandler<E> extends Handler<E> {
   }
 
   /**
-   * Returns the position of the unfinished envelope as text with a leading space, or an empty
-   * string.
+   * Describes the position of the unfinished envelope, in a text that begins with a space. Returns
+   * an empty string if there is no such envelope.
    */
   String place() {
     E envelope = unfinished;

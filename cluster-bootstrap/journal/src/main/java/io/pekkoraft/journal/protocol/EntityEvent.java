@@ -29,7 +29,7 @@ public record EntityEvent(
     }
   }
 
-  /** Returns an upper bound of the bytes that this event takes in a command. */
+  /** Returns an upper bound on the size of this event in a command, in bytes. */
   public int sizeBound() {
     long characters =
         (long) writer.length() + adapterManifest.length() + payload.manifest().length();

@@ -3,7 +3,8 @@ package io.pekkoraft.journal.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest revision of a durable state.
+ * The latest revision of a durable state. Its {@linkplain Stamps stamp} is the position of that
+ * revision in the journal.
  *
  * @param value null if the state was deleted
  * @param tag the tag, or an empty string. A deleted state keeps its last tag

@@ -60,7 +60,10 @@ public final class FieldOutput {
     return this;
   }
 
-  /** Returns what was written. Write nothing afterwards, because the array may be shared. */
+  /**
+   * Returns the written bytes. Write nothing afterwards, because the result may be the internal
+   * buffer itself.
+   */
   public byte[] toBytes() {
     return size == buffer.length ? buffer : Arrays.copyOf(buffer, size);
   }

@@ -8,9 +8,10 @@ import java.util.List;
  *
  * @param bootId identifies this start of the sending process. It is never 0
  * @param micros the sender's time of day, in microseconds since 1970
- * @param epoch the only epoch in which the command can be appended, or 0 if the sender knows none
- * @param epochCount the sender's request count when it last saw the epoch change, or 0 if it never
- *     did
+ * @param epoch the only epoch in which the command can be appended to the log, or 0 if the sender
+ *     does not know the epoch
+ * @param epochCount the value that the sender's request counter had when the sender last noticed a
+ *     new epoch, or 0 if it has never seen the epoch change
  */
 public record JournalBatch(
     long bootId, long micros, long epoch, long epochCount, List<JournalOperation> operations) {
@@ -29,7 +30,10 @@ public record JournalBatch(
     JournalLimits.require(keyBytes <= JournalLimits.KEY_BYTES, "there are too many keys");
   }
 
-  /** Returns a copy whose header neither moves the clock nor begins an epoch. */
+  /**
+   * Returns a copy whose time and epoch are 0, so that applying it changes neither the partition's
+   * clock nor the epoch that the partition has recorded.
+   */
   public JournalBatch withoutTime() {
     return new JournalBatch(bootId, 0, 0, epochCount, operations);
   }

@@ -37,8 +37,8 @@ public final class JournalLimits {
   }
 
   /**
-   * Rejects long names and unpaired surrogates. UTF-8 cannot encode the latter, so two names could
-   * get the same key.
+   * Rejects a name that is too long or contains an unpaired surrogate. UTF-8 cannot encode such a
+   * surrogate, so two different names could get the same key in the store.
    */
   static void checkName(String kind, String name) {
     if (name.length() > NAME_LENGTH) {

@@ -4,10 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of the journal. A {@link JournalBatch} carries several.
+ * One change to the journal. A {@link JournalBatch} carries several operations.
  *
- * <p>A {@code count} comes from one counter in the sending process, and is the same in every
- * attempt. Together with the batch's boot id, it identifies a request.
+ * <p>Several operations have a {@code count}. It comes from the request counter of the sending
+ * process, and stays the same when the request is retried. Together with the batch's boot id, it
+ * identifies the request.
  */
 public sealed interface JournalOperation
     permits JournalOperation.Open,
@@ -24,8 +25,8 @@ public sealed interface JournalOperation
   void write(FieldOutput out);
 
   /**
-   * Estimates the bytes of the keys and index entries that this operation stores. Each of them
-   * repeats the id, so they can be much larger than the operation.
+   * Estimates the total size of the keys and index entries that this operation stores. Each of them
+   * repeats the persistence id, so together they can be much larger than the operation.
    */
   default long keyBytes() {
     return 0;
@@ -36,7 +37,10 @@ public sealed interface JournalOperation
     return this instanceof Report ? 2 : 1;
   }
 
-  /** Returns whether the operation stores new data, other than the metadata of its id. */
+  /**
+   * Returns whether the operation stores new data. Bookkeeping, such as the owner of a persistence
+   * id, does not count.
+   */
   default boolean addsData() {
     return this instanceof Append
         || this instanceof AddPart
@@ -46,8 +50,8 @@ public sealed interface JournalOperation
   }
 
   /**
-   * Returns whether a {@code DONE} result carries the partition's clock. The value is 0 in version
-   * 1.
+   * Returns whether the value of a {@code DONE} result is the time on the partition's clock.
+   * Version 1 of the state machine returns 0 instead of that time.
    */
   default boolean isAnsweredWithClock() {
     return this instanceof Append || this instanceof PutState || this instanceof Close;
@@ -96,12 +100,18 @@ public sealed interface JournalOperation
         part >= 0 && part < JournalLimits.SNAPSHOT_PARTS, "a snapshot has too many parts");
   }
 
-  /** Advances a partition's clock to the given time, so that all its future stamps are later. */
+  /**
+   * Advances a partition's clock to the given time, so that everything the partition stores
+   * afterwards gets a later {@linkplain Stamps stamp}.
+   */
   record Close(long micros) implements JournalOperation {
     /** A placeholder for the persistence id. */
     public static final String NO_ID = "(clock)";
 
-    /** The latest valid time. No clock normally reaches it, and it leaves room for 2^50 stamps. */
+    /**
+     * The latest valid time. No clock normally reaches it, and 2^50 more stamps can follow it
+     * before they overflow.
+     */
     private static final long LATEST = Stamps.LATEST_MICROS / 4 * 7;
 
     public Close {
@@ -122,8 +132,8 @@ public sealed interface JournalOperation
   /**
    * A voter's report of its clock and its disk. It does not advance the partition's clock.
    *
-   * @param epoch the only epoch in which it can be appended
-   * @param voters how many voters have a store, and so send reports
+   * @param epoch the only epoch in which the report can be appended to the log
+   * @param voters the number of voters that send reports, which are all voters except witnesses
    * @param needed how many of those voters are needed to commit an entry
    */
   record Report(String node, long epoch, long micros, boolean isDiskLow, int voters, int needed)
@@ -150,7 +160,10 @@ public sealed interface JournalOperation
     }
   }
 
-  /** Makes the sender the owner of an id. The result has the highest sequence number. */
+  /**
+   * Makes the sending process the owner of a persistence id, which fences off the entity's
+   * instances in other processes. The result has the id's highest sequence number.
+   */
   record Open(String persistenceId, long count) implements JournalOperation {
     public Open {
       JournalLimits.checkId(persistenceId);
@@ -203,8 +216,9 @@ public sealed interface JournalOperation
   }
 
   /**
-   * Deletes the events up to and including a sequence number. Version 1 may delete only some of the
-   * oldest of them.
+   * Deletes the events up to and including a sequence number. Version 1 of the state machine starts
+   * with the oldest event and may stop early, in which case the client has to continue the
+   * deletion.
    *
    * @param asOwner whether the deletion is refused if another process owns the id
    */
@@ -219,14 +233,14 @@ public sealed interface JournalOperation
     }
   }
 
-  /** A change of the snapshots of an id. */
+  /** An operation that changes an entity's snapshots. */
   sealed interface OfSnapshots extends JournalOperation
       permits AddPart, SaveSnapshot, DeleteSnapshots {
     long count();
   }
 
   /** Uploads a part of a snapshot other than the last. Parts are numbered from 0. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
   record AddPart(String persistenceId, long count, int part, byte[] bytes) implements OfSnapshots {
     public AddPart {
       JournalLimits.checkId(persistenceId);
@@ -240,7 +254,7 @@ public sealed interface JournalOperation
   }
 
   /** Uploads the last or only part of a snapshot, which makes the snapshot visible. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
   record SaveSnapshot(
       String persistenceId, long count, long sequenceNr, long timestamp, int part, byte[] bytes)
       implements OfSnapshots {
@@ -257,7 +271,10 @@ public sealed interface JournalOperation
     }
   }
 
-  /** Deletes the selected snapshots. Version 1 may delete only some of the newest of them. */
+  /**
+   * Deletes the selected snapshots. Version 1 of the state machine starts with the newest snapshot
+   * and may stop early, in which case the client has to continue the deletion.
+   */
   record DeleteSnapshots(String persistenceId, long count, SnapshotCriteria criteria)
       implements OfSnapshots {
     public DeleteSnapshots {
@@ -273,7 +290,8 @@ public sealed interface JournalOperation
   /**
    * Stores the next revision of a durable state.
    *
-   * @param revision the new revision. A deletion may pass 0 to ask for the next revision
+   * @param revision the new revision. A deletion may pass 0 if it does not know the revision. The
+   *     result then says which revision to use
    * @param value null to delete the state
    */
   record PutState(

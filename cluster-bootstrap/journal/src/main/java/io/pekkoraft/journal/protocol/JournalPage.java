@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The answer to a query. A page may be empty although it is not at the end, because the work for
- * one page is bounded.
+ * The answer to a query. A page may be empty even if more items follow, because a member does only
+ * a limited amount of work for one page.
  *
- * @param next the start of the next page. For a query by stamps, pass it as {@code after}. For the
- *     events of one id, pass it as {@code from}
+ * @param next the start of the next page. For a query by {@linkplain Stamps stamps}, pass it as
+ *     {@code after}. For the events of one id, pass it as {@code from}
  * @param atEnd whether the journal had nothing more in the range that was asked for
- * @param last for a query by stamps, a stamp that no stored item exceeds and that every later item
- *     will exceed. For the events of one id, its highest sequence number
+ * @param last for a query by stamps, an upper bound on the stamps stored so far. Every item stored
+ *     later will have a greater stamp. For the events of one id, the id's highest sequence number
  * @param index the log index at which the page was read
  * @param epoch the epoch to which the index belongs
  */
@@ -21,7 +21,7 @@ public record JournalPage<T>(
   /**
    * Returns the bytes of an answer.
    *
-   * @param items the bytes of {@code count} items
+   * @param items the encoded items, whose number is {@code count}
    */
   public static byte[] encode(int count, byte[] items, long next, boolean atEnd, long last) {
     return new FieldOutput(items.length + 23)

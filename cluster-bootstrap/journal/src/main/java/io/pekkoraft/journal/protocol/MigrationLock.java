@@ -4,8 +4,9 @@ package io.pekkoraft.journal.protocol;
  * Locks the application out of the journal during an import, and during and after an export.
  *
  * @param generation how many times the lock has changed
- * @param holder the boot id of the client that changed it last
- * @param other names the plug-ins that the data comes from or goes to, until the copy is complete
+ * @param holder the boot id of the client that last changed the lock
+ * @param other names the plug-ins that are the source of the import or the target of the export. It
+ *     is set only until the copy is complete
  */
 public record MigrationLock(Mode mode, long generation, long holder, String other) {
   public static final MigrationLock INITIAL = new MigrationLock(Mode.OPEN, 0, 0, "");

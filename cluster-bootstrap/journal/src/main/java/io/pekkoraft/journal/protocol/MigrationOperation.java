@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The operations of an import or an export. Each can safely be repeated, even by a later run. If an
- * item's stamp is 0, the journal assigns a new stamp.
+ * imported event or state has the {@linkplain Stamps stamp} 0, the journal assigns it a new stamp.
  */
 public sealed interface MigrationOperation extends JournalOperation {
   /** A placeholder for operations that do not belong to a single persistence id. */
@@ -25,7 +25,10 @@ public sealed interface MigrationOperation extends JournalOperation {
         "a sequence number or a revision must be positive and below Long.MAX_VALUE");
   }
 
-  /** Changes the lock if it still has this generation, so a delayed duplicate has no effect. */
+  /**
+   * Changes the {@link MigrationLock} only if it still has this generation, so a delayed duplicate
+   * has no effect.
+   */
   record ChangeLock(long generation, MigrationLock.Mode mode, String other)
       implements MigrationOperation {
     static ChangeLock read(FieldInput in) {
@@ -38,7 +41,10 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /** Stores events of any ids, skipping those that the journal already has. */
+  /**
+   * Stores events, which may belong to different ids. Skips the events that the journal already
+   * has.
+   */
   record ImportEvents(List<StampedEvent> events) implements MigrationOperation {
     public ImportEvents {
       events.forEach(it -> check(it.persistenceId(), it.stamp(), it.event().sequenceNr()));

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A time range in which a partition has no events or state changes, and never will have any. A
- * query offset that claims to come from this partition and lies in the range must belong to a lost
- * history or to another journal.
+ * A time range in which a partition has no events or state changes, and never will have any. So if
+ * a query's offset points into this range of the partition, it must come from data that has since
+ * been lost, or from another journal.
  *
  * @param after the last microsecond before the gap
  * @param upTo the last microsecond of the gap

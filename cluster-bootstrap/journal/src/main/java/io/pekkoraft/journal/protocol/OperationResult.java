@@ -8,12 +8,12 @@ public record OperationResult(Code code, long value) {
   public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
 
   /**
-   * The partition has no room for new data. This reuses {@code LOCKED}, because 0.3.0 clients
-   * cannot decode a new code.
+   * The partition has no room for new data. This result reuses {@code LOCKED}, because clients of
+   * release 0.3.0 would fail to read a new {@link Code}.
    */
   public static final OperationResult FULL = new OperationResult(Code.LOCKED, 1);
 
-  /** The result of a malformed command, of which no operation was applied. */
+  /** The result of a malformed command. None of its operations was applied. */
   private static final byte[] MALFORMED = {JournalLimits.VERSION, 0};
 
   private static final List<Code> CODES = List.of(Code.values());
@@ -26,8 +26,8 @@ public record OperationResult(Code code, long value) {
      */
     DONE(0),
     /**
-     * The client must send the next step, using the value as sequence number, revision or part
-     * number.
+     * The request is not finished. The client must send another operation, and use this result's
+     * value as the sequence number, revision or part number.
      */
     CONTINUE(1),
     /**
@@ -35,7 +35,10 @@ public record OperationResult(Code code, long value) {
      * stored number.
      */
     CONFLICT(2),
-    /** The id was opened again, or the journal was restored, after the sender had opened it. */
+    /**
+     * The sender may no longer change this persistence id. Since the sender became the id's owner,
+     * another {@code Open} has taken the id over, or the journal has been restored.
+     */
     FENCED(3),
     /** The {@link MigrationLock} forbids the operation, or the result is {@link #FULL}. */
     LOCKED(4);

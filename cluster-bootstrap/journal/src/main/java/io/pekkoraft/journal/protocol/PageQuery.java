@@ -45,7 +45,10 @@ public sealed interface PageQuery {
     return query;
   }
 
-  /** At most {@code max} items, with {@code after < stamp <= upTo}. */
+  /**
+   * Selects at most {@code max} items by their {@linkplain Stamps stamps}, with {@code after <
+   * stamp <= upTo}.
+   */
   record Window(long after, long upTo, int max) {
     public Window {
       JournalLimits.require(max > 0, "a page needs room for at least one item");
@@ -78,7 +81,8 @@ public sealed interface PageQuery {
 
   /**
    * Asks for the {@link RecentWrites} after a log index. The page's {@code next} is the index from
-   * which they are complete, or 0 if the member knows none. Members of 0.3.0 reject this query.
+   * which the member has a record of every write, or 0 if it has not begun to record writes.
+   * Members that run release 0.3.0 reject this query.
    */
   record WritesAfter(long index) implements PageQuery {
     @Override
@@ -89,7 +93,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks for the {@link PartitionCondition}. The page is empty in version 1 of the state machine,
-   * and members of 0.3.0 reject this query.
+   * and members that run release 0.3.0 reject this query.
    */
   record Condition() implements PageQuery {
     @Override
@@ -98,7 +102,10 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for {@link StampedEvent}s by inclusive sequence numbers. {@code max} may be 0. */
+  /**
+   * Asks for an id's {@link StampedEvent}s in an inclusive range of sequence numbers. {@code max}
+   * may be 0.
+   */
   record EventsOf(String persistenceId, long from, long to, int max) implements PageQuery {
     public EventsOf {
       JournalLimits.checkId(persistenceId);
@@ -151,7 +158,8 @@ public sealed interface PageQuery {
 
   /**
    * Asks for the newest selected snapshot: a {@link SnapshotHeader}, followed by the bytes of part
-   * 0. If the page is empty and not at the end, ask again with {@code next} as the highest number.
+   * 0. If the page is empty and not at the end, ask again with the page's {@code next} as the
+   * maximum sequence number.
    */
   record SnapshotOf(String persistenceId, SnapshotCriteria criteria) implements PageQuery {
     public SnapshotOf {
@@ -164,7 +172,9 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for the bytes of a part of a snapshot. The page is empty if it has been deleted. */
+  /**
+   * Asks for the bytes of a part of a snapshot. The page is empty if the snapshot has been deleted.
+   */
   record PartOf(long blob, int part) implements PageQuery {
     @Override
     public void write(FieldOutput out) {
@@ -181,8 +191,8 @@ public sealed interface PageQuery {
   }
 
   /**
-   * The tables that a {@link Scan} can read. Heads and snapshots are returned as {@link
-   * ScannedId}s.
+   * The tables that a {@link Scan} can read. {@code HEADS} has the highest sequence number of each
+   * id. Its rows and those of {@code SNAPSHOTS} are returned as {@link ScannedId}s.
    */
   enum Table {
     EVENTS,
@@ -193,7 +203,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks for a table's items in key order, starting after the given item, or at the beginning if
-   * the id is empty. {@code HEADS} is up to date only while the journal is locked.
+   * the id is empty. {@code HEADS} is up to date only while the journal is locked for a migration.
    */
   record Scan(Table table, String afterId, long afterNumber) implements PageQuery {
     @Override
@@ -203,9 +213,9 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for the ids of a table that begin with a prefix, as {@link ScannedId}s in the order of
-   * their keys. Ids whose data is deleted may be included, and are marked as deleted. Members of
-   * 0.3.0 reject this query and the following ones.
+   * Asks a table for the ids that begin with a prefix. They are returned as {@link ScannedId}s, in
+   * key order. Ids whose data is deleted may be included, and are marked as deleted. Members that
+   * run release 0.3.0 reject this query and those declared below it.
    */
   record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
     public IdsIn {
@@ -229,8 +239,9 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for the {@link StampedId} of the last selected event up to a stamp. If the page is not at
-   * the end, ask again up to its {@code next}.
+   * Asks for the id and stamp of the last selected event whose stamp is at most {@code upTo}, as a
+   * {@link StampedId}. If the page is not at the end, ask again with the page's {@code next} as
+   * {@code upTo}.
    */
   record LastEvent(StampSelection selection, long upTo) implements PageQuery {
     @Override
@@ -242,7 +253,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks for a flag that says whether an id has a snapshot, or parts of an unfinished one. The page
-   * is empty if it has neither, and never saved or deleted a snapshot.
+   * is empty if the id has neither, and no snapshot was ever saved or deleted for it.
    */
   record SnapshotTraces(String persistenceId) implements PageQuery {
     public SnapshotTraces {

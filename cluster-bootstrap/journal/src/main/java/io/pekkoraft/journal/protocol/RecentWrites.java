@@ -5,19 +5,23 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The {@link Topic}s that the latest commands of a partition have written. They are kept only in
- * memory, and no command's result depends on them. Not thread-safe.
+ * Records which {@link Topic}s a partition's latest commands have written to, so that live queries
+ * can be woken up. The record is kept only in memory, and no command's result depends on it. Not
+ * thread-safe.
  */
 public final class RecentWrites {
   private static final int CAPACITY = 8192;
 
   /**
-   * How many entries are checked for a duplicate. The events of one write mostly share a few
-   * topics.
+   * How many of the newest entries {@link #add} checks for a duplicate. A small number is enough,
+   * because the events of one write mostly share a few topics.
    */
   private static final int COMPARED = 8;
 
-  /** A write to a {@link Topic#name} and a slice, by the command at a log index. */
+  /**
+   * Says that the command at a log index wrote to the topic with this {@link Topic#name}, in this
+   * slice.
+   */
   public record Write(long index, long name, int slice) {
     public void write(FieldOutput out) {
       out.putLong(index).putLong(name).putVarint(slice);
@@ -34,7 +38,10 @@ public final class RecentWrites {
   private long count;
   private long completeFrom;
 
-  /** Returns the index from which no write is missing, or 0 before the first {@link #restart}. */
+  /**
+   * Returns the log index from which all writes are recorded, or 0 before the first {@link
+   * #restart}.
+   */
   public long completeFrom() {
     return completeFrom;
   }

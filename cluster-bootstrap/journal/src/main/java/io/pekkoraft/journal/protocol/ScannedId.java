@@ -1,9 +1,11 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * An id with its highest sequence number, or with the number of one of its snapshots.
+ * A persistence id that a query has found in one of the journal's tables.
  *
- * @param isDeleted whether the event with the highest sequence number is deleted
+ * @param sequenceNr the id's highest sequence number, or the sequence number of one of its
+ *     snapshots. It is 0 in the answer to {@link PageQuery.IdsIn}
+ * @param isDeleted whether the id's last event, or its durable state, is deleted
  */
 public record ScannedId(String persistenceId, long sequenceNr, boolean isDeleted) {
   public void write(FieldOutput out) {

@@ -3,7 +3,7 @@ package io.pekkoraft.journal.protocol;
 /**
  * Describes a stored snapshot of an entity.
  *
- * @param blob the number under which its parts are stored. No other snapshot of this epoch has it
+ * @param blob the number under which the snapshot's parts are stored. It is unique within an epoch
  */
 public record SnapshotHeader(long sequenceNr, long timestamp, long blob, int parts) {
 

@@ -23,7 +23,7 @@ public final class Stamps {
     return micros * SLICES + slice;
   }
 
-  /** Returns the highest stamp of a microsecond. */
+  /** Returns the highest possible stamp within the given microsecond. */
   public static long lastOf(long micros) {
     return of(micros, SLICES - 1);
   }

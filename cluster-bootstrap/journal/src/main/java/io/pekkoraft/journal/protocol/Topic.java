@@ -1,8 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * The writes that a live query waits for: those with one name, in an inclusive range of slices. A
- * name is the hash of an id, a tag or an entity type, so collisions can cause spurious wake-ups.
+ * Selects the writes that a live query waits for, by a name and an inclusive range of slices. The
+ * name is the hash of a persistence id, a tag or an entity type, so collisions can cause spurious
+ * wake-ups.
  */
 public record Topic(long name, int minSlice, int maxSlice) {
   private static final int ID = 1;
@@ -12,7 +13,7 @@ public record Topic(long name, int minSlice, int maxSlice) {
   private static final int STATE_TYPE = 5;
   private static final int STATE_TAG = 6;
 
-  /** The topic name that is written when an id gets its first event. */
+  /** The topic name under which the first event of any persistence id is reported. */
   public static final long NEW_IDS = name(NEW_ID, "");
 
   public static Topic eventsOf(String persistenceId) {

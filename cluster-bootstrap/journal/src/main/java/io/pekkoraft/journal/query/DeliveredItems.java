@@ -5,9 +5,10 @@ import scala.collection.immutable.Map;
 import scala.collection.immutable.Map$;
 
 /**
- * The ids and sequence numbers of the delivered items that share a stream's latest timestamp. Each
- * partition can have an item in the same microsecond. A {@code TimestampOffset} must list them all,
- * or a resumed query would deliver them again.
+ * Remembers the events or state changes that a query has delivered with its latest timestamp, by id
+ * and sequence number. There can be several, because different partitions can each store an item in
+ * the same microsecond. A {@code TimestampOffset} must list them all, or a resumed query would
+ * deliver them again.
  */
 final class DeliveredItems {
   private static final Map<String, Object> NONE = Map$.MODULE$.empty();
@@ -19,7 +20,7 @@ final class DeliveredItems {
     start.seen().forEach((id, number) -> add(start.reached(), id, number));
   }
 
-  /** Returns the delivered items in the same microsecond as the stamp. */
+  /** Returns the delivered items in the same microsecond as the given {@linkplain Stamps stamp}. */
   Map<String, Object> at(long stamp) {
     return Stamps.micros(stamp) == micros ? seen : NONE;
   }

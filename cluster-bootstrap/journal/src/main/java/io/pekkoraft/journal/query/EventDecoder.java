@@ -29,7 +29,10 @@ final class EventDecoder {
     this.offsets = offsets;
   }
 
-  /** A stored event with the completed futures of its deserialization. */
+  /**
+   * A stored event, with the results of deserializing its payload and its metadata. Both futures
+   * are complete.
+   */
   record Decoded(
       String query,
       StampedEvent stored,

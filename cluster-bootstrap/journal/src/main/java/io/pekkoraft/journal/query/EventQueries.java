@@ -115,7 +115,10 @@ public final class EventQueries {
         .thenApply(page -> page.last() == 0 ? Optional.empty() : Optional.of(page.last()));
   }
 
-  /** Returns the time of the event's stamp, because callers compare it with offsets. */
+  /**
+   * Returns the time in the event's {@linkplain Stamps stamp}, not the timestamp that its writer
+   * gave it. Callers compare the result with offsets, which are made from stamps.
+   */
   public CompletionStage<Optional<Instant>> timestampOf(String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
         .thenApply(

@@ -30,7 +30,8 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Lists the ids and sizes in the partitions. Each page is a linearizable read that can time out.
+ * Lists the persistence ids in the journal's partitions, and the size of their data. Each page is
+ * fetched by a linearizable read, which can time out.
  */
 public final class JournalInventory {
   /**
@@ -44,7 +45,7 @@ public final class JournalInventory {
 
   private JournalInventory() {}
 
-  /** Fails if a member of the partition may still run 0.3.0. */
+  /** Fails if a member of the partition may still run release 0.3.0. */
   public static CompletionStage<Void> requireUpgraded(JournalClient partition) {
     return partition
         .condition()
@@ -60,7 +61,10 @@ public final class JournalInventory {
             });
   }
 
-  /** Delivers each id that has data in one of the tables, except the offsets of projections. */
+  /**
+   * Delivers each id that has data in one of the tables, except the ids under which projections
+   * store their offsets.
+   */
   public static Source<String, NotUsed> entityIds(
       JournalClients clients, List<Table> tables, String prefix, String after, long limit) {
     if (limit < 0) {
@@ -74,7 +78,7 @@ public final class JournalInventory {
   /**
    * Delivers each id that has data in one of the tables, in an order that depends only on the ids.
    *
-   * @param expected about how many the caller will take
+   * @param expected roughly how many ids the caller will take
    */
   public static Source<String, NotUsed> ids(
       JournalClients clients, List<Table> tables, String prefix, String after, long expected) {
@@ -103,7 +107,10 @@ public final class JournalInventory {
             failure -> QueryFailures.of("the persistence ids", ScalaFutures.cause(failure)));
   }
 
-  /** Reads the sizes in a whole table. An id with many items can appear several times. */
+  /**
+   * Reads the size of each id's data in one table of a partition. An id with many items can appear
+   * several times.
+   */
   public static Source<IdSize, NotUsed> sizes(JournalClient partition, Table table) {
     return items(
         partition,
@@ -113,7 +120,10 @@ public final class JournalInventory {
             new PageQuery.SizesIn(table, lastOf(page).persistenceId(), lastOf(page).lastNumber()));
   }
 
-  /** Returns the stamp of the last selected event, or 0. All later events get higher ones. */
+  /**
+   * Returns the {@linkplain Stamps stamp} of the last selected event, or 0 if there is none.
+   * Selected events that are stored later will get higher stamps.
+   */
   public static CompletionStage<Long> lastStamp(JournalClients clients, StampSelection selection) {
     List<JournalClient> partitions = clients.ofSlices(selection.minSlice(), selection.maxSlice());
     CompletionStage<Long> highest = completedFuture(0L);

@@ -16,7 +16,10 @@ import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Reads the journal for the queries of one plug-in, which share a limit on their reads. */
+/**
+ * Reads the journal for the queries of one plug-in. These queries share a limit on the number of
+ * concurrent reads.
+ */
 final class JournalPages {
   private final JournalClients clients;
   private final QuerySettings settings;
@@ -36,14 +39,17 @@ final class JournalPages {
         partition, first -> new ReadSlots(settings.concurrentReads(), executor));
   }
 
-  /** Returns the query with a check of its offset; see {@link OffsetCheck}. */
+  /** Wraps the query so that it checks its start offset; see {@link OffsetCheck}. */
   <T> PagedQuery<T> checked(
       PagedQuery<T> query, QueryStart start, StampSelection selection, OffsetGap.Cause ofImport) {
     List<JournalClient> partitions = clients.ofSlices(selection.minSlice(), selection.maxSlice());
     return new OffsetCheck<>(clients, partitions, query, start, ofImport).checkedQuery();
   }
 
-  /** Reads a query by stamps from the partitions that store a range of slices. */
+  /**
+   * Runs a query on the partitions that store a range of slices, and emits its items in the order
+   * of their stamps, which are their positions in the journal.
+   */
   <T> Source<T, NotUsed> byStamps(
       PagedQuery<T> query, int minSlice, int maxSlice, ToLongFunction<T> stampOf, QueryMode mode) {
     if (clients.all().size() == 1) {

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Emits the items of several partitions in the order of their stamps, which determine their
- * offsets. An item is emitted only when every partition has been read past its stamp, so no item
+ * Emits the items of several partitions in the order of their stamps. A stamp is an item's position
+ * in the journal. It comes from the clock of the item's partition, and determines the item's
+ * offset. An item is emitted only when every partition has been read past its stamp, so no item
  * with a lower offset can arrive later.
  *
  * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a
@@ -120,7 +121,10 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       }
     }
 
-    /** Returns true once all partitions have answered, and the offset is known to be valid. */
+    /**
+     * Returns true once all partitions have answered and the query's start offset is known to be
+     * valid.
+     */
     private boolean begin() {
       List<Reader> silent = readers.stream().filter(it -> !it.cursor.hasAnswer).toList();
       if (!silent.isEmpty()) {
@@ -129,8 +133,9 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         hasBegun = true;
         end = mode == QueryMode.CURRENT ? latest : end;
       } else if (readers.get(0).isIdle()) {
-        // Ask all partitions: after a restore, the one that stores a projection's offset may be
-        // the only one whose clock has passed that offset.
+        // Ask all partitions, including those that the query does not read. After a restore, the
+        // partition that stores a projection's offset may be the only one whose clock has passed
+        // that offset.
         readers.get(0).request(journal.lastStamp().toCompletableFuture(), this::onEndOfJournal);
       }
       return hasBegun;
@@ -164,7 +169,9 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       private @Nullable CompletableFuture<?> request;
       private @Nullable CompletableFuture<?> news;
 
-      /** Whether the partition may have new items, or a later clock, than in its latest answer. */
+      /**
+       * Whether the partition may have stored items or advanced its clock since its latest answer.
+       */
       private boolean hasNews;
 
       Reader(JournalClient client) {
@@ -180,8 +187,8 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       }
 
       /**
-       * Sends the next request needed to read the partition up to a stamp, or else continues with
-       * newer items.
+       * Sends the next request that is needed to read the partition up to the given stamp. If the
+       * partition has already been read that far, this goes on to its newer items.
        */
       void reach(long needed) {
         if (!isIdle() || cursor.isFull()) {

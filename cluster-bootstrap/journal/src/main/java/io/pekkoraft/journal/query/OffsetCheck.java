@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the start offset of a query. The <em>issuer</em> of an offset is the partition that stored
- * its item. An offset in an {@link OffsetGap} of its issuer is refused. A gap in another partition
- * causes only a warning, because the issuer may have kept working while that partition was down.
+ * its item. An offset in an {@link OffsetGap} of its issuer is refused. An offset in a gap of
+ * another partition causes only a warning, because the issuer may have kept working while that
+ * partition was down.
  */
 final class OffsetCheck<T> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);
@@ -49,10 +50,11 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns a query that checks the offset when it first reads from the issuer. A first read is
-   * recognized by being linearizable. If the query does not read the issuer, nothing is checked, so
-   * the query never waits for an unrelated partition. The check runs after the read, so that a
-   * restore just before the read cannot go unnoticed.
+   * Returns a query that checks the offset when it first reads from the issuer. Only a query's
+   * first read of a partition is linearizable, which is how this method recognizes it. If the query
+   * never reads from the issuer, nothing is checked, so the query never waits for an unrelated
+   * partition. The check runs after the read, so that a restore just before the read cannot go
+   * unnoticed.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(
@@ -84,7 +86,11 @@ final class OffsetCheck<T> {
     return hasSlice() ? clients.ofSlices(Stamps.slice(stamp), Stamps.slice(stamp)) : partitions;
   }
 
-  /** Returns false for an offset imported from another plug-in, which a restore cannot lose. */
+  /**
+   * Returns whether the offset contains the slice of its item. An offset imported from another
+   * plug-in has no slice. It needs no check against restores, because a restore cannot lose an
+   * imported item.
+   */
   private boolean hasSlice() {
     return Stamps.offsetOf(start.reached()) == start.reached();
   }
@@ -101,9 +107,10 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Warns if the offset lies in a restore gap of a partition other than the issuer. The reader may
-   * have seen events that this partition has lost. It may also miss an unconfirmed event that the
-   * old majority dropped but the recovery kept.
+   * Warns if the offset lies in a gap that a restore or a recovery has left in a partition other
+   * than the issuer. The query's consumer may have seen events that this partition has lost. The
+   * consumer may also miss an unconfirmed event that the partition's former majority had dropped,
+   * but that the recovery has kept.
    */
   private CompletionStage<?> warnIfSetBack(JournalClient other) {
     long offset = Stamps.micros(start.reached());
@@ -147,7 +154,10 @@ final class OffsetCheck<T> {
                 gapsOf(page).stream().filter(it -> it.cause() == OffsetGap.Cause.RESTORE).toList());
   }
 
-  /** Includes the gap that the first command after a restore is going to record. */
+  /**
+   * Returns the partition's gaps. After a restore, only the next command records the new gap. If
+   * there has been no such command yet, this method adds that gap to the result.
+   */
   private static List<OffsetGap> gapsOf(JournalPage<PartitionCondition> page) {
     List<OffsetGap> gaps = new ArrayList<>();
     for (PartitionCondition condition : page.items()) {
@@ -171,9 +181,9 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Throws the refusal unless the offset points into an event that an adapter has split. Such an
-   * offset is the event's stamp minus one, so it can appear to belong to the neighbouring
-   * partition.
+   * Throws the refusal, unless the offset lies between the parts of an event that an event adapter
+   * has split. Such an offset is the event's {@linkplain Stamps stamp} minus one. So it contains
+   * the preceding slice, and the wrong partition may have been taken for its issuer.
    */
   private CompletionStage<?> refuseUnlessWithinEvent(JournalQueryException refusal) {
     long offset = start.reached();

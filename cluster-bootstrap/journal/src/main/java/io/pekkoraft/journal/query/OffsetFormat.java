@@ -10,9 +10,9 @@ import scala.collection.immutable.Map;
  * Converts the journal's positions ({@link Stamps}) to Pekko's offsets. {@link QueryStart} converts
  * offsets back to stamps.
  *
- * <p>Timestamp offsets are deprecated. With them, R2DBC's offset store expects the query to
- * backtrack and deliver events again. This journal does not backtrack, because other readers expect
- * each event once.
+ * <p>Timestamp offsets are deprecated. When it gets such offsets, the offset store of Pekko's R2DBC
+ * plug-in expects the query to backtrack and deliver events again. This journal does not backtrack,
+ * because other readers expect each event once.
  */
 enum OffsetFormat {
   SEQUENCE,

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Emits the pages of a query of one group. It reads only on demand, one page at a time, so a slow
  * consumer costs no memory. The group keeps no state for the query, so a read can be retried at any
- * member. The stage waits indefinitely for an unavailable journal, because waiting cannot skip
- * events. It fails if the epoch changes, because delivered events may then be lost.
+ * member. If the journal is unavailable, the stage waits indefinitely, because a delay never makes
+ * it miss events. It fails if the epoch changes, because the journal may then have lost events that
+ * were already delivered.
  */
 final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);
@@ -72,7 +73,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
     private long epoch;
     private boolean hasWarned;
 
-    /** The read, or the wait for a new item, that is under way. */
+    /** The request in progress: either a read, or a wait for a new item. */
     private @Nullable CompletableFuture<?> pending;
 
     Cursor() {

@@ -23,7 +23,10 @@ final class QueryFailures {
     };
   }
 
-  /** Returns whether a stream should retry. An epoch change is harmless before the first answer. */
+  /**
+   * Returns whether a stream should retry. An epoch change is harmless if the stream has not yet
+   * received an answer.
+   */
   static boolean isTemporary(Throwable failure, boolean hasAnswer) {
     if (!(failure instanceof JournalRequestException refusal)) {
       return false;
@@ -50,7 +53,7 @@ final class QueryFailures {
     return new JournalQueryException(
         Reason.UNKNOWN_OFFSET,
         query,
-        "the event of the offset was lost in a restore or a recovery, so the read model has data"
+        "the event at the offset was lost in a restore or a recovery, so the read model has data"
             + " that the journal lacks. Rebuild the read model, or correct it and"
             + " continue from the last kept offset, which is "
             + lastKept,
@@ -62,9 +65,9 @@ final class QueryFailures {
     return new JournalQueryException(
         Reason.UNKNOWN_OFFSET,
         query,
-        "the offset is from before the import, which gave new offsets, so the whole history would"
-            + " be delivered again. Clear the stored offset, and"
-            + " then rebuild the read model or set a new offset. See docs/journal-migration.md",
+        "the offset is from before the import, which gave all items new offsets, so the whole"
+            + " history would be delivered again. Clear the stored offset, and then rebuild the"
+            + " read model or set a new offset. See docs/journal-migration.md",
         null);
   }
 
@@ -81,7 +84,7 @@ final class QueryFailures {
     return new JournalQueryException(
             Reason.UNREADABLE_VALUE,
             query,
-            "number %d of '%s' cannot be read. Check its serializer and event adapter: %s"
+            "the event or state number %d of '%s' cannot be read. Check its serializer and event adapter: %s"
                 .formatted(item.number(), item.persistenceId(), cause),
             cause)
         .at(item);

@@ -5,7 +5,10 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.journal.group.JournalConfiguration;
 import java.time.Duration;
 
-/** The section {@code pekko-raft.journal.query}, or a copy of it. */
+/**
+ * The settings in the configuration section {@code pekko-raft.journal.query}, or in a copy of that
+ * section.
+ */
 record QuerySettings(
     OffsetFormat offsets, int pageSize, int concurrentReads, Duration pauseAfterEmptyRead) {
   static final String PATH = "pekko-raft.journal.query";

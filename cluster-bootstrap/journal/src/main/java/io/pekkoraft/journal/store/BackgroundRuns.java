@@ -24,7 +24,7 @@ final class BackgroundRuns {
     this.threadName = threadName;
   }
 
-  /** Returns the outcome of a run that begins after this call. */
+  /** Requests a run, and returns its outcome. That run always begins after this call. */
   synchronized CompletionStage<Void> request(Task task) {
     if (next == null) {
       next = new Run(task, new CompletableFuture<>());

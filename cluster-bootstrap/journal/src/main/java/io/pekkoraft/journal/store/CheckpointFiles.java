@@ -28,8 +28,8 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
   static CheckpointFiles create(Path store, RocksDatabase database) throws IOException {
     deleteLeftovers(store);
     database.checkpoint(store.resolve(EXPORT));
-    // Listed now, because a later listing could miss files that are being deleted.
-    // Tables are numbered, so the oldest come first.
+    // The files are listed now, because a later listing could miss files that are being deleted.
+    // The names of table files are numbers, so sorting puts the oldest first.
     try (Stream<Path> all = Files.list(store.resolve(EXPORT))) {
       return new CheckpointFiles(
           store.resolve(EXPORT),
@@ -39,7 +39,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
 
   static void deleteLeftovers(Path store) throws IOException {
     CommitDirectories.deleteTree(store.resolve(EXPORT));
-    CommitDirectories.deleteTree(store.resolve(EXPORT + ".tmp")); // RocksDB builds it there
+    CommitDirectories.deleteTree(store.resolve(EXPORT + ".tmp")); // RocksDB's temporary name
   }
 
   static boolean isCheckpoint(List<StateFile> files) {

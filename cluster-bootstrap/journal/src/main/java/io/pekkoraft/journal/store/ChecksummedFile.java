@@ -21,7 +21,10 @@ final class ChecksummedFile {
     return out.toByteArray();
   }
 
-  /** Returns at least one field. The directory and the name are for the error message. */
+  /**
+   * Returns the file's byte strings, of which there is at least one. The directory and the name are
+   * used only in the error message.
+   */
   static List<byte[]> decode(byte[] bytes, Object directory, String name) throws IOException {
     int end = bytes.length - Integer.BYTES;
     if (end <= 0 || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {

@@ -30,7 +30,10 @@ final class CommitDirectories {
   private static final String PENDING = "pending";
   private static final String RECORD = "place";
 
-  /** Makes a file, or the entries of a directory, durable. Tests watch it to model a power loss. */
+  /**
+   * Makes a file, or the entries of a directory, durable. Tests observe these calls to simulate a
+   * power loss.
+   */
   interface Flush {
     Flush REAL = DirectoryStorage::sync;
 
@@ -121,8 +124,9 @@ final class CommitDirectories {
   }
 
   /**
-   * Removes the earlier commits and the unfinished ones. It first makes the last commit durable,
-   * because the call that added it may have failed, or its process may have been killed.
+   * Removes all commits but the last, including unfinished ones. First makes the last commit
+   * durable, because the call that added that commit may have failed, or been killed with its
+   * process, before it did so.
    */
   void settle() throws IOException {
     disk.flush(root);
@@ -136,7 +140,10 @@ final class CommitDirectories {
     removePending();
   }
 
-  /** Matches by prefix, because RocksDB adds a suffix while it builds a checkpoint. */
+  /**
+   * Removes unfinished commits. Their names are matched by prefix, because RocksDB adds a suffix
+   * while it builds a checkpoint.
+   */
   private void removePending() throws IOException {
     for (Path path : list(root)) {
       if (nameOf(path).startsWith(PENDING)) {
@@ -145,7 +152,10 @@ final class CommitDirectories {
     }
   }
 
-  /** Without hard links, RocksDB would silently copy the whole store at each commit. */
+  /**
+   * Fails if the file system has no hard links. Without them, RocksDB would silently copy the whole
+   * store at each commit.
+   */
   void requireHardLinks() throws IOException {
     Path link = root.resolve(PENDING + ".link");
     Files.deleteIfExists(link);
@@ -169,7 +179,10 @@ final class CommitDirectories {
     Files.deleteIfExists(path);
   }
 
-  /** Returns the fields of a commit's record, or an empty list if the number is 0. */
+  /**
+   * Reads a commit's record file, which holds the list of the commit's files and its log position.
+   * Returns an empty list if the number is 0.
+   */
   private List<byte[]> recordOf(long number) throws IOException {
     if (number == 0) {
       return List.of();

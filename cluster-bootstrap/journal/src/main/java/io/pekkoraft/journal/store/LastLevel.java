@@ -37,7 +37,8 @@ final class LastLevel {
       options.setOutputFileSizeLimit(RocksOptions.TABLE_BYTES);
       rocks.compactFiles(options, List.of(oldest.fileName()), rocks.numberLevels() - 1, 0, null);
     } catch (RocksDBException e) {
-      // Another compaction has taken the file, or the next write will report the failure.
+      // Either another compaction is already working on the file, or this is a real failure, which
+      // the next write will report.
       LOG.debug("The file {} stays in level 0 until the next commit", oldest.fileName(), e);
     }
   }

@@ -42,7 +42,7 @@ public final class MemoryStore implements OrderedStore {
   /** Increases when the views captured so far become invalid. */
   private int generation;
 
-  /** The number of the only prepared commit that may still be written. */
+  /** The number of the latest prepared commit. A prepared commit with any other number fails. */
   private long preparedNumber;
 
   private boolean closed;
@@ -52,7 +52,10 @@ public final class MemoryStore implements OrderedStore {
     this.storage = storage;
   }
 
-  /** Opens the store at its last commit. It owns the storage, and closes it if opening fails. */
+  /**
+   * Opens the store at its last commit. The store takes ownership of the storage, which is closed
+   * if opening fails.
+   */
   public static MemoryStore open(Storage storage) throws IOException {
     MemoryStore store = new MemoryStore(storage);
     try {
@@ -141,7 +144,8 @@ public final class MemoryStore implements OrderedStore {
   public synchronized byte @Nullable [] rollback() throws IOException {
     clear();
     storage.delete(NEW_FILE);
-    // A commit that was interrupted after its rename must be durable before anybody relies on it.
+    // A commit may have been interrupted just after it renamed its file. Make that rename durable
+    // before the store relies on the commit.
     storage.syncDirectory();
     List<byte[]> fields = readLastCommit();
     for (int i = 1; i < fields.size(); i += 2) {
@@ -309,7 +313,8 @@ public final class MemoryStore implements OrderedStore {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a write has replaced the map if it is another object
+    @SuppressWarnings(
+        "ReferenceEquality") // a different object means that a write has replaced the map
     public void close() {
       synchronized (MemoryStore.this) {
         if (!released && captured == entries) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface OrderedStore extends StoreView {
 
-  /** The source of {@link #replaceAll}. */
+  /** Supplies the entries for {@link #replaceAll}. */
   @FunctionalInterface
   interface Entries {
     /** Returns the next key with its value, or null at the end. */
@@ -46,13 +46,13 @@ public interface OrderedStore extends StoreView {
   /**
    * Returns an unchanging view of the present contents, which another thread may read and must
    * close. After {@link #rollback}, {@link #replaceAll} or {@link #close}, reading the view may
-   * throw {@link StoreException}; it never returns other contents.
+   * throw {@link StoreException}; the view never returns any contents but the captured ones.
    */
   StoreView capture();
 
   /**
-   * Makes all writes durable, atomically with {@code place}, the encoded log position that they
-   * reflect.
+   * Makes all writes and {@code place} durable in one atomic step. {@code place} is the encoded
+   * position up to which the Raft log has been applied to the store.
    *
    * @throws IOException if the commit is not known to be durable. The store keeps the writes, and
    *     the call may be repeated. A rollback returns to either this commit or the one before
@@ -85,7 +85,9 @@ public interface OrderedStore extends StoreView {
    */
   void replaceAll(Entries sorted) throws IOException;
 
-  /** Returns the present contents as immutable files. Close them before the next call. */
+  /**
+   * Returns the present contents as immutable files. Close them before calling this method again.
+   */
   CapturedFiles captureFiles() throws IOException;
 
   /** Like {@link #replaceAll}, with files that a store has captured. */
@@ -101,8 +103,9 @@ public interface OrderedStore extends StoreView {
    * the last commit. The stage may wait for captured views to be closed, and fails if the store is
    * closed first.
    *
-   * @param committer called after each step if the store has uncommitted writes. The old files stay
-   *     on disk until a new commit replaces the one that links to them
+   * @param committer called after each step of the purge if the store has uncommitted writes. A new
+   *     commit is needed because the old files stay on disk for as long as the last commit links to
+   *     them
    */
   CompletionStage<Void> purge(Committer committer);
 

@@ -7,15 +7,16 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 
 /**
- * The key range that a purge rewrites next. The range ends at a file boundary of the deepest level,
- * which has most of the data, so that no file of that level is rewritten twice.
+ * One step of a purge, which removes deleted values from the disk by rewriting RocksDB's files. A
+ * step covers a key range that ends at a file boundary in RocksDB's deepest level. That level has
+ * most of the data, and none of its files is then rewritten twice.
  *
  * <p>A purge rewrites all files, because RocksDB cannot say which hold deleted values. The store is
  * committed between the steps to free disk space, because the replaced files stay on disk while the
  * store's latest commit refers to them.
  *
  * @param last the last key of the step; null if the step reaches the end
- * @param bytes the size of the step's files in that level
+ * @param bytes the size of the step's files in the deepest level
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record RewriteStep(byte @Nullable [] last, long bytes) {

@@ -15,7 +15,7 @@ import org.rocksdb.Snapshot;
 
 /**
  * A point-in-time checkpoint that is written while the database accepts further writes. RocksDB's
- * own checkpoint would include some of those writes.
+ * own checkpoint is not used, because it would include some of those writes.
  *
  * <p>The constructor switches to a new memtable. Once the earlier memtables are flushed, the table
  * files hold exactly the writes before the switch, and {@link #pin} retains those files. The new
@@ -52,7 +52,10 @@ final class RocksCheckpoint {
     moment = rocks.getSnapshot();
   }
 
-  /** Waits for the flush, and keeps the files. From then on, RocksDB may flush later writes. */
+  /**
+   * Waits until the earlier memtables are flushed, and keeps RocksDB from deleting the table files.
+   * From then on, RocksDB may flush later writes.
+   */
   synchronized void pin() throws RocksDBException {
     if (keepsFiles || released) {
       return;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A commit of a {@link RocksStore} that is in progress. It needs no lock on the store, because the
  * store does not touch the commit directories until this commit has ended.
  *
- * <p>Writes that arrive during the commit go to a new write buffer, because holding them in the
- * heap would make every scan merge two sources.
+ * <p>Writes that arrive during the commit go to a new RocksDB memtable. They are not held back in
+ * the Java heap, because every scan would then have to merge them with RocksDB's data.
  */
 final class RocksCommit implements PreparedCommit {
   private final RocksDatabase database;

@@ -38,8 +38,9 @@ import org.rocksdb.WriteOptions;
  */
 final class RocksDatabase implements AutoCloseable {
   /**
-   * RocksDB has no code for an unreadable block, but names the call in words of its own, which are
-   * never translated.
+   * Recognizes a failed disk read by its error message, because RocksDB has no status code for it.
+   * These words come from RocksDB and not from the operating system, so they do not depend on the
+   * locale.
    */
   private static final Pattern FAILED_READ = Pattern.compile("While (pread|reading file)");
 
@@ -143,8 +144,8 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Checks that a checkpoint can be opened, before it replaces the previous commit and part of the
-   * Raft log.
+   * Checks that a checkpoint can be opened. This has to be known first, because the previous commit
+   * and part of the Raft log are deleted once the checkpoint is committed.
    */
   void verifyCheckpoint(Path directory) {
     run(() -> CheckpointFiles.verifyManifest(directory));
@@ -226,8 +227,8 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the corruption detected so far, or null. If a compaction finds any, the next write
-   * reports it.
+   * Returns the corruption detected so far, or null. Corruption that a compaction finds is not
+   * detected here until the next write fails.
    */
   @Nullable IOException damage() {
     return damage;
@@ -331,7 +332,7 @@ final class RocksDatabase implements AutoCloseable {
     }
   }
 
-  /** Owns native handles that must be freed before the database is. */
+  /** Owns native handles that must be freed before the database is closed. */
   private abstract class Reader implements AutoCloseable {
     final CompletableFuture<Boolean> released = new CompletableFuture<>();
 

@@ -71,7 +71,8 @@ final class RocksLibrary {
     try {
       CommitDirectories.deleteTree(directory);
     } catch (IOException inUse) {
-      // Some file systems, such as NFS, keep an open file. RocksDB deletes it at the exit.
+      // Some file systems, such as NFS, cannot remove a file that is still open. RocksDB deletes
+      // the file when the JVM exits.
     }
   }
 }

@@ -23,7 +23,10 @@ final class RocksOptions implements AutoCloseable {
   /** The size of the files that a compaction writes. */
   static final long TABLE_BYTES = 64 << 20;
 
-  /** Fixed, so that an upgrade of RocksDB does not write files that the older one cannot read. */
+  /**
+   * The format of table files is pinned, so that a newer RocksDB does not write files that an older
+   * version cannot read.
+   */
   private static final int TABLE_FORMAT = 6;
 
   private final SharedCache cache;
@@ -57,23 +60,26 @@ final class RocksOptions implements AutoCloseable {
             .setMaxWriteBufferNumber(MEMTABLES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)
-            // After a range deletion, the next read sorts all of the memtable's range deletions.
+            // Limited, because the first read after a range deletion sorts all of the memtable's
+            // range deletions.
             .setMemtableMaxRangeDeletions(RANGE_DELETIONS)
             .setTtl(settings.rewriteAfter().toSeconds())
             .setPeriodicCompactionSeconds(settings.rewriteAfter().toSeconds())
             .setMaxBackgroundJobs(4)
             // Each commit adds a small file with keys from the whole range, so each compaction of
-            // level 0 rewrites all of the next level. RocksDB's default would do so after 4 files.
+            // level 0 rewrites all of the next level. So compact after 12 files instead of
+            // RocksDB's default of 4.
             .setLevel0FileNumCompactionTrigger(12)
             .setLevel0SlowdownWritesTrigger(28)
             .setLevel0StopWritesTrigger(44)
             .setMaxOpenFiles(Math.max(64, 512 / settings.stores()))
-            // Each commit copies the manifest.
+            // Keep the manifest small, because each commit copies it.
             .setMaxManifestFileSize(256 << 10)
             // Large unflushed writes would delay the flushes of the Raft log on the same disk.
             .setBytesPerSync(1 << 20)
             .setAllowFAllocate(false)
-            // The directory of a database that was closed is never used again.
+            // A flush at shutdown is useless, because the directory of a closed database is never
+            // used again.
             .setAvoidFlushDuringShutdown(true)
             .setCreateIfMissing(true)
             .setStatsDumpPeriodSec(0)
@@ -96,7 +102,10 @@ final class RocksOptions implements AutoCloseable {
     cache.release();
   }
 
-  /** Takes the place of RocksDB's log file. Details appear only if DEBUG is on at the start. */
+  /**
+   * Takes the place of RocksDB's log file. Details appear only if DEBUG logging is on when the
+   * store is opened.
+   */
   private static final class Slf4jLog extends org.rocksdb.Logger {
     private final Path directory;
 

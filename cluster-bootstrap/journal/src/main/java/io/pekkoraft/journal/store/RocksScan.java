@@ -30,8 +30,8 @@ final class RocksScan {
   private final int maxDeleted;
 
   /**
-   * Thread-local counters that limit the total of skipped tombstones. RocksDB's own limit applies
-   * per iterator step.
+   * RocksDB's thread-local counters, which are used to limit the number of tombstones that the
+   * whole scan skips. RocksDB's own limit applies only to a single step of the iterator.
    */
   private @Nullable PerfContext counters;
 
@@ -54,7 +54,8 @@ final class RocksScan {
     upper = new Slice(Arrays.compareUnsigned(from, to) < 0 ? to : from);
     options.setIterateLowerBound(lower).setIterateUpperBound(upper);
     if (snapshot != null) {
-      // A scan of the whole store would push everything else out of the cache.
+      // A scan of the whole store does not fill the cache, because it would push everything else
+      // out.
       options.setSnapshot(snapshot).setFillCache(from.length > 0);
     }
     iterator = rocks.newIterator(options);

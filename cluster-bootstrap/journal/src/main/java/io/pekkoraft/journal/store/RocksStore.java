@@ -29,18 +29,20 @@ public final class RocksStore implements OrderedStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
   private static final String WORK = "work";
 
-  /** A purge of version 0.3.0 may have left this directory. */
+  /** A directory that a purge by release 0.3.0 may have left behind. */
   private static final String PURGE = "purge";
 
   /**
-   * The off-heap memory limits and the compaction age of a process's stores.
+   * The settings that the stores of a process share: the limits on off-heap memory, and the age at
+   * which files are compacted.
    *
-   * @param cache for data blocks, indexes and bloom filters
-   * @param writeBufferBytes for writes that are not in a file yet. A scan retains the buffers that
-   *     existed at its start, so a long scan can double this amount
+   * @param cache the cache for data blocks, indexes and bloom filters
+   * @param writeBufferBytes the memory for writes that are not in a file yet. A scan retains the
+   *     buffers that existed at its start, so a long scan can double this amount
    * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
-   * @param stores how many stores there are. Each gets an equal part of the write buffers, because
-   *     a commit relies on knowing when RocksDB may flush them
+   * @param stores how many stores there are. Each gets a fixed, equal part of the write buffers.
+   *     The buffers are not pooled, because a commit has to know when RocksDB may flush a store's
+   *     buffer
    */
   public record Settings(
       SharedCache cache, long writeBufferBytes, Duration rewriteAfter, int stores) {
@@ -85,8 +87,9 @@ public final class RocksStore implements OrderedStore {
 
   /**
    * Whether RocksDB has refused the pending writes, as it does when the disk is full. Scans fail in
-   * this state. The flag makes the next write try RocksDB too, instead of being buffered. If that
-   * write fails, the member stops, and clients switch to other members.
+   * this state. While the flag is set, the next write first offers the pending writes to RocksDB
+   * again, instead of just being buffered. If that fails, the member stops, and clients switch to
+   * other members.
    */
   private boolean isPendingRefused;
 
@@ -184,7 +187,7 @@ public final class RocksStore implements OrderedStore {
     pending.add(key, value);
   }
 
-  /** Hands the pending writes to the working database, and returns it. */
+  /** Hands the pending writes to the working database, and returns that database. */
   private synchronized RocksDatabase withAllWrites() {
     if (!pending.isEmpty()) {
       isPendingRefused = true;

@@ -9,7 +9,10 @@ public final class SharedCache {
   private @Nullable LRUCache cache;
   private int users;
 
-  /** Needs no RocksDB on the class path until a store is opened. */
+  /**
+   * Creates no native cache yet, so RocksDB does not have to be on the class path until a store is
+   * opened.
+   */
   public SharedCache(long bytes) {
     this.bytes = bytes;
   }

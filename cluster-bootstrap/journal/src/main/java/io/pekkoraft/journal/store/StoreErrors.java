@@ -28,8 +28,9 @@ final class StoreErrors {
   }
 
   /**
-   * Wraps any failure that is no damage. A rollback to the last commit undoes it, even a failed
-   * flush. It is reported as a full disk if almost no space is left.
+   * Wraps any failure other than damaged files. The store can recover from such a failure, even
+   * from a failed flush, by rolling back to the last commit. If almost no space is left, the
+   * failure is reported as a full disk.
    */
   static IOException failed(Path directory, Throwable cause) {
     boolean isFull = Files.isDirectory(directory) && directory.toFile().getUsableSpace() < 1 << 20;

@@ -27,9 +27,11 @@ public interface StoreView extends AutoCloseable {
 
   /**
    * Scans like {@link #scan}, but gives up after skipping about {@code maxDeleted} tombstones. The
-   * number of tombstones differs between members, so only queries may use this method.
+   * number of tombstones differs between members, so commands, which must be deterministic, may not
+   * use this method. Only queries may.
    *
-   * @return false if it gave up, somewhere after the last entry that it visited
+   * @return false if the scan gave up. The range may then have more entries after the last one
+   *     visited
    */
   default boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
     scan(from, to, visitor);

@@ -20,7 +20,7 @@ final class TableCheck {
 
   private TableCheck() {}
 
-  /** Checks a database's tables, and stops early if it is closed or damage is found. */
+  /** Checks a database's tables, and stops early if the database is closed or damage is found. */
   static void run(RocksDatabase database, Path directory) throws IOException {
     List<LiveFileMetaData> tables;
     try {

@@ -14,7 +14,7 @@ public final class RecoverTool {
     Launcher.exit(new RecoverCommand(), arguments);
   }
 
-  /** Returns the exit code. */
+  /** Runs the command and returns its exit code. */
   public static int run(InputStream in, OutputStream out, String... arguments) {
     return Launcher.run(
         new RecoverCommand(), new Console(System.getenv(), in, out, out), arguments);

@@ -14,7 +14,7 @@ public final class RestoreTool {
     Launcher.exit(new RestoreCommand(), arguments);
   }
 
-  /** Returns the exit code. */
+  /** Runs the command and returns its exit code. */
   public static int run(OutputStream out, String... arguments) {
     return Launcher.run(
         new RestoreCommand(),

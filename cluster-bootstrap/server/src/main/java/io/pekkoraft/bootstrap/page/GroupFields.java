@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON fields from which the page draws one group. */
+/** The JSON fields from which the status page renders one group. */
 final class GroupFields {
   private static final int MAX_EVENTS = 10;
 
@@ -59,7 +59,7 @@ final class GroupFields {
 
   /**
    * Shortens an event about a command that could not be applied. The page already shows the full
-   * description below the verdict.
+   * description below the group's health status.
    */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the data that the page shows, as maps that are sent as JSON. */
+/** Gathers the data that the status page shows, as maps that are sent as JSON. */
 final class GroupsView {
   private static final HealthVerdict UNREACHABLE =
       new HealthVerdict(
@@ -58,7 +58,10 @@ final class GroupsView {
         .toList();
   }
 
-  /** Returns the surveyor of each listed group, reusing existing surveyors. */
+  /**
+   * Returns a {@link Surveyor}, which checks a group's health, for each of the page's groups.
+   * Existing surveyors are reused.
+   */
   private synchronized Map<String, Surveyor> presentGroups() {
     Map<String, Surveyor> present = new LinkedHashMap<>();
     names

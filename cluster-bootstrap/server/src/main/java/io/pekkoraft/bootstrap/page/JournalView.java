@@ -20,8 +20,8 @@ import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the page's requests about the replicated journal. No other class of the page needs the
- * journal's jar.
+ * Serves the status page's requests about the replicated journal. This is the only class of the
+ * page that needs the journal's jar.
  */
 final class JournalView {
   private static final int PAGE_ITEMS = 50;
@@ -34,8 +34,8 @@ final class JournalView {
   private final boolean showsData;
 
   /**
-   * The latest measurement of the sizes. All viewers share it, and it may outlast the request that
-   * started it.
+   * The latest measurement of the journal's size by entity type. All viewers of the page share it,
+   * and it may outlast the request that started it.
    */
   private @Nullable CompletableFuture<List<TypeSize>> sizes;
 

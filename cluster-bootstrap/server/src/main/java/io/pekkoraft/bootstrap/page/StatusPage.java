@@ -82,7 +82,7 @@ public final class StatusPage {
 
   /**
    * Creates a page for groups that come and go. It also shows the groups of the replicated journal,
-   * and the coordination group if that runs in this process.
+   * and the coordination group if it runs in this process.
    *
    * @param groups called each time the page refreshes; must not block. An example is {@code
    *     PekkoRaft.get(system)::groupNames}

@@ -37,15 +37,15 @@ public interface Admin {
   Optional<Health> health();
 
   /**
-   * Returns the member's state, from which the tool computes the health if {@link #health} is
-   * empty.
+   * Returns the member's state. If {@link #health} returns empty, the command-line tool computes
+   * the group's health from this state.
    */
   Explanation report();
 
-  /** Returns {@link io.pekkoraft.api.RaftGroup#record}. */
+  /** Returns the member's flight record; see {@link io.pekkoraft.api.RaftGroup#record}. */
   String record();
 
-  /** Makes a member a voter or a learner, and returns the new members. */
+  /** Makes a member a voter or a learner, and returns the resulting membership. */
   Membership add(String id, boolean votes);
 
   Membership remove(String id);
@@ -64,7 +64,7 @@ public interface Admin {
    * Saves a backup.
    *
    * @param stale whether to back up the member's local state without contacting a majority
-   * @param received counts the bytes
+   * @param received a counter to which the downloaded bytes are added
    * @throws IOException if the file cannot be written
    */
   BackupHeader backup(Path file, boolean stale, AtomicLong received) throws IOException;

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The groups that a membership change affects, across all processes of an application. If the
  * journal places its partitions on nodes automatically, the partitions are left out, because only
- * that placement may change their members.
+ * the automatic placement may change their members.
  */
 public final class ApplicationGroups {
   private final ProcessGroups asked;
@@ -66,8 +66,8 @@ public final class ApplicationGroups {
   }
 
   /**
-   * Returns the groups to add a member to: the placement group, and the groups of the process that
-   * the user named.
+   * Returns the groups to add a member to. These are the group that manages the journal's
+   * placement, and the groups of the process that the user named.
    */
   public Map<String, Group> toJoin() {
     Map<String, Group> groups = new LinkedHashMap<>(elsewhere);

@@ -61,8 +61,8 @@ final class ArteryAdmin implements Admin {
   }
 
   /**
-   * Adapts the remote member to {@link Members}, which the HTTP routes also use, so that both
-   * transports behave alike.
+   * Lets {@link Members} work with the remote member. The server's HTTP routes also use {@code
+   * Members}, so a command behaves the same over Artery and over HTTP.
    */
   private final class Remote implements Members.Group, MemberLocations {
     @Override
@@ -126,7 +126,8 @@ final class ArteryAdmin implements Admin {
     if (isSilent) { // The request was still sent, to detect when the process is back.
       throw RequestFailedException.noAnswer(false, "");
     }
-    // status() returns the addresses stored in the log. Only why() returns the current ones.
+    // status() returns the members' addresses as stored in the log. Only why() returns their
+    // current addresses.
     CompletionStage<Explanation> why = member.why(group, timeout);
     return NodeStatus.of(await(answer), await(why).status().configuration());
   }
@@ -166,8 +167,9 @@ final class ArteryAdmin implements Admin {
   }
 
   /**
-   * Removes a member. Before it reports that there is no such member, it waits until the group has
-   * committed a configuration without it, because an earlier removal may still be uncommitted.
+   * Removes a member. If the member is not listed, an earlier removal may still be uncommitted. So
+   * this method waits until the group has committed a configuration without the member, and only
+   * then reports that there is no such member.
    */
   @Override
   public Membership remove(String id) {

@@ -121,7 +121,7 @@ public final class ArteryConnection implements AutoCloseable {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException slow) {
-      // The actor system ends when the process exits.
+      // Stop waiting. The actor system ends anyway when the process exits.
     }
   }
 
@@ -160,7 +160,10 @@ public final class ArteryConnection implements AutoCloseable {
     return new GroupsSummary(rows);
   }
 
-  /** The result is empty if the group has been deleted meanwhile. */
+  /**
+   * Fetches one group's row of the summary. The result is empty if the group has been deleted
+   * meanwhile.
+   */
   private CompletableFuture<Optional<GroupsSummary.Row>> row(DistantMember process, String group) {
     return process
         .status(group, requestTimeout)
@@ -206,7 +209,7 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Fetches a set of backups of all groups of the application.
+   * Fetches a backup set, which has a backup of each of the application's groups.
    *
    * @param member as for {@link #open}
    */
@@ -251,8 +254,9 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Completes with the groups of the process, or with its real address if its actor system has
-   * another name. Fails if the process does not answer or does not run pekko-raft.
+   * Completes with the groups of the process, or with its real address if its actor system's name
+   * differs from the one in {@code process}. Fails if the process does not answer or does not run
+   * pekko-raft.
    */
   private CompletableFuture<Object> first(String process) {
     RemoteAdmin questions = RemoteAdmin.of(system);

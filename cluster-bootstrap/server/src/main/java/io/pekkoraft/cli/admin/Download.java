@@ -45,7 +45,10 @@ public final class Download extends InputStream {
     response.body().subscribe(new Receiver());
   }
 
-  /** Queues each signal for the reader's thread, which requests the next chunk after taking one. */
+  /**
+   * Queues each of the publisher's signals for the reading thread. That thread requests the next
+   * chunk only when it has taken the previous one.
+   */
   private final class Receiver implements Flow.Subscriber<List<ByteBuffer>> {
     @Override
     public void onSubscribe(Flow.Subscription started) {
@@ -94,7 +97,7 @@ public final class Download extends InputStream {
     return response.headers().firstValueAsLong(header).orElse(0);
   }
 
-  /** Adds the number of bytes that arrive to a counter. */
+  /** Makes this download count the received bytes in the given counter. */
   Download counting(AtomicLong bytes) {
     received = bytes;
     return this;

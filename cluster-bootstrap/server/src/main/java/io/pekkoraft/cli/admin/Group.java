@@ -26,7 +26,8 @@ public final class Group {
   private volatile List<Node> known;
 
   /**
-   * @param grace how long a survey waits for the others after the first node has answered
+   * @param grace how long a {@link Survey} waits for the other nodes after the first one has
+   *     answered
    */
   public Group(List<Node> named, Duration grace) {
     this.known = List.copyOf(named);

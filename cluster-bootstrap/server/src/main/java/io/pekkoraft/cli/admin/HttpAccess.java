@@ -25,11 +25,14 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials that a command presents to nodes, and the authorities that it trusts. Environment
- * variables name their files. Safe to use from any thread.
+ * The credentials that a command presents to nodes, and the certificate authorities that it trusts.
+ * Environment variables name their files. Safe to use from any thread.
  */
 public final class HttpAccess {
-  /** The server reads the same variable, so one setting serves both on the same machine. */
+  /**
+   * The server reads the same variable, so on the server's machine one setting works for both the
+   * server and the command.
+   */
   static final String TOKEN_FILE = "PEKKO_RAFT_HTTP_TOKEN_FILE";
 
   private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";

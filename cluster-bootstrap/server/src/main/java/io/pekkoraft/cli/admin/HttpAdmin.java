@@ -87,8 +87,8 @@ public record HttpAdmin(NodeClient client) implements Admin {
   }
 
   /**
-   * Ignores the HTTP status, because a 503 response also contains a verdict. Older servers lack
-   * this route.
+   * Ignores the HTTP status, because a 503 response also describes the group's health. Returns
+   * empty for older servers, which lack this route.
    */
   @Override
   public Optional<Health> health() {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group, as one of them knows them.
+ * The members of a group, as reported by one member.
  *
  * @param changing true during a change of the voters
  * @param autopilot a description of the autopilot's current activity; may be empty

@@ -40,7 +40,7 @@ public final class NodeClient {
   private final HttpClient client;
 
   /**
-   * Uses the token and the certificates that the environment names.
+   * Uses the token and the certificates from the files that the environment variables name.
    *
    * @param node {@code host:port}, with or without {@code http://} or {@code https://}
    */
@@ -68,7 +68,7 @@ public final class NodeClient {
     this.address = named.group(2);
     this.access = access;
     this.client = access.client(scheme);
-    var unused = request("/"); // checks the host's name and the token
+    var unused = request("/"); // fails early if the host name or the token file is invalid
   }
 
   public String address() {

@@ -19,7 +19,7 @@ import java.util.Locale;
  * @param reason a description of the current problem, such as why there is no leader; may be empty
  * @param stopped true if the member has stopped applying commands
  * @param removed true if the member knows that it was removed from the group
- * @param peers the members and the leader that the node knows
+ * @param peers the group's members and its leader, as far as the node knows them
  */
 public record NodeStatus(
     String node,
@@ -71,7 +71,10 @@ public record NodeStatus(
         peers);
   }
 
-  /** Takes the peers from {@code located}, which has the members with their present addresses. */
+  /**
+   * Converts a member's status. The peers come from {@code located}, which lists the members with
+   * their current addresses.
+   */
   static NodeStatus of(RaftStatus status, Configuration located) {
     NodeId leader = status.leader();
     boolean formed = status.group().incarnation() != 0;

@@ -28,8 +28,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that have a member in one process of an application. The tool iterates over them
- * itself, because a process of 0.3.0 would not understand a request for all groups.
+ * The groups that have a member in one process of an application. The command-line tool sends a
+ * separate request for each group, because a process that runs release 0.3.0 would not understand a
+ * request for all groups.
  */
 public final class ProcessGroups {
   /** The number of groups that are contacted concurrently. Small enough for Artery's queues. */
@@ -126,7 +127,7 @@ public final class ProcessGroups {
     return groups;
   }
 
-  /** Asks all nodes of the application whether they can work. */
+  /** Asks all nodes of the application for their health. */
   public NodesHealth nodes() {
     Duration timeout = Collections.max(List.of(grace, ConditionSurvey.TIMEOUT));
     return await(ConditionSurvey.from(system, process, timeout));
@@ -136,7 +137,8 @@ public final class ProcessGroups {
   public ApplicationGroups ofApplication() {
     Duration timeout = Collections.min(List.of(maxTimeout, grace.plus(INVENTORY_DELAY)));
     BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
-    // A process of 0.3.0 sends no inventory, so look for such processes among a group's members.
+    // A process that runs release 0.3.0 sends no inventory. If there are such processes, ask the
+    // members of one of this process's groups which groups they run.
     List<String> own = List.copyOf(unplaced().keySet());
     Map<String, List<Node>> holders =
         survey.older().isEmpty() ? new TreeMap<>() : holdersAmong(own.get(own.size() - 1));
@@ -161,8 +163,9 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the processes of other installations, which may have taken over the address of a former
-   * member. Their groups have the same names as this process's groups, but different identities.
+   * Returns the processes that belong to other installations. The survey can reach such a process
+   * if it has taken over the address of a former member. Its groups have the same names as this
+   * process's groups, but different identities.
    */
   private Set<String> foreignIn(BackupSurvey survey) {
     Set<String> same = new HashSet<>();
@@ -181,7 +184,7 @@ public final class ProcessGroups {
     return different;
   }
 
-  /** Returns the groups of the process of another node. */
+  /** Returns the groups that run in another node's process. */
   ProcessGroups at(Node node) {
     ArteryAdmin admin = (ArteryAdmin) node.admin();
     return new ProcessGroups(
@@ -203,8 +206,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the groups that every member process should run. For a process of 0.3.0, returns all
-   * its groups.
+   * Returns the groups that every member process should run. If the process runs release 0.3.0,
+   * returns all its groups.
    */
   public Set<String> meantForAll() {
     return inventory() instanceof RemoteAnswer.Inventory
@@ -274,9 +277,9 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns whether the group is the journal's placement group, and not an application's group with
-   * the same suffix. A process of 0.3.0 has no inventory, so the partitions are then recognized by
-   * their names.
+   * Returns whether the group is the journal's placement group, and not an application's group
+   * whose name has the same suffix. A process that runs release 0.3.0 has no inventory. In that
+   * case, this looks for groups that are named like the placement group's partitions.
    */
   private boolean placesJournal(String name) {
     return inventory() instanceof RemoteAnswer.Inventory known
@@ -285,8 +288,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the cached inventory of the process. A process of 0.3.0 answers with its list of groups
-   * instead.
+   * Returns the cached inventory of the process. A process that runs release 0.3.0 answers with its
+   * list of groups instead.
    */
   private RemoteAnswer inventory() {
     if (inventory == null) {
@@ -332,7 +335,10 @@ public final class ProcessGroups {
     return found;
   }
 
-  /** Does blocking work for {@link #AT_ONCE} groups at a time. The results keep their order. */
+  /**
+   * Does blocking work for {@link #AT_ONCE} groups at a time. The results are in the order of the
+   * groups.
+   */
   public static <G, T> Map<String, T> inEach(Map<String, G> groups, BiFunction<String, G, T> work) {
     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
     try {

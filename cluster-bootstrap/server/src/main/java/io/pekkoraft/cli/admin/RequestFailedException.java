@@ -99,7 +99,10 @@ public final class RequestFailedException extends RuntimeException {
         || Stream.of(Cause.values()).filter(this::is).anyMatch(Cause::isTemporary);
   }
 
-  /** Combines this failure with that of an earlier attempt, which may have taken effect. */
+  /**
+   * Returns this failure, with {@link #done} adjusted for an earlier failed attempt that may have
+   * taken effect.
+   */
   public RequestFailedException after(@Nullable RequestFailedException earlier) {
     return earlier != null && (earlier.mayBeDone() || done.equals(MembersResponse.NOT_DONE))
         ? new RequestFailedException(outcome, earlier.done, detail())

@@ -27,8 +27,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class StorageNodes {
   /**
-   * The minimum timeout of a request. Without it, a request just before the deadline would time out
-   * and hide the real cause of a failure.
+   * The minimum timeout of a request. Without this minimum, a request sent just before the deadline
+   * would time out and hide the real cause of a failure.
    */
   private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
 
@@ -96,8 +96,8 @@ public final class StorageNodes {
   }
 
   /**
-   * Returns the partitions that the node may store, including all whose leader has not reported
-   * yet.
+   * Returns the partitions that the node may store, including every partition whose leader has not
+   * yet reported its members.
    */
   private static List<String> storedBy(NodeId node, PlacementTable table) {
     Set<String> reported = table.partitions().keySet();

@@ -96,8 +96,8 @@ public record Survey(List<Node> nodes) {
   }
 
   /**
-   * Returns a member's verdict, preferably the leader's. If the member provides none, the verdict
-   * is computed here by the same rules.
+   * Returns the group's health as one member judges it, preferably the leader. If that member
+   * cannot report the health, it is computed here by the rules that members use.
    */
   public Health health() {
     if (answering().isEmpty()) {
@@ -135,8 +135,8 @@ public record Survey(List<Node> nodes) {
   }
 
   /**
-   * Returns whether the leader's member list lacks this id. A removed node may not know of its own
-   * removal.
+   * Returns whether the leader's member list lacks this id. The leader's list is used because a
+   * removed node may not know of its own removal.
    */
   public boolean isNonMember(String id) {
     List<String> members = status(leader()).map(NodeStatus::members).orElse(List.of());
@@ -159,7 +159,8 @@ public record Survey(List<Node> nodes) {
   }
 
   /**
-   * Returns {@link #noAnswer} with the message of earlier releases, which does not list the nodes.
+   * Like {@link #noAnswer}, but with a shorter message that does not list the nodes. Earlier
+   * releases printed this message.
    */
   public RequestFailedException briefNoAnswer() {
     boolean isOneAddress = nodes.size() == 1 && nodes.get(0).id().isEmpty();

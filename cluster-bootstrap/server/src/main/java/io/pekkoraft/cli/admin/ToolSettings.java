@@ -33,7 +33,7 @@ final class ToolSettings {
         stdout-loglevel = OFF
         loggers = []
         extensions = []
-        # This leaves out the extension that would load the typed ones.
+        # This leaves out the extension that would load Pekko Typed's extensions.
         library-extensions = [
           "org.apache.pekko.serialization.SerializationExtension$"
           "org.apache.pekko.stream.SystemMaterializer$"
@@ -43,7 +43,7 @@ final class ToolSettings {
         remote.artery { canonical.port = 0, bind.port = "" }
         coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
       }
-      # The tool is short-lived, and members can reach it over Artery, so it needs no lane.
+      # The tool is short-lived, and members can reach it over Artery, so it needs no extra TCP connections.
       pekko-raft.lane.enabled = off
       """;
 
