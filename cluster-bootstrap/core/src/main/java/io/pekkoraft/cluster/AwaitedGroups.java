@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The groups that a member's process has to start before it is ready. Otherwise a rolling restart
- * would stop the next process while the members of this one are not running yet.
+ * The groups that a process has to start before it reports that it is ready. If it reported that
+ * earlier, a rolling restart would stop the next process before the members in this process are
+ * running.
  */
 @InternalApi
 public final class AwaitedGroups {
@@ -59,7 +60,7 @@ public final class AwaitedGroups {
     }
   }
 
-  /** Returns the groups that the data directory had at the start, and has not lost since. */
+  /** Returns the groups that were in the data directory when the process started, and still are. */
   public List<String> held() {
     return List.copyOf(held);
   }
@@ -67,8 +68,11 @@ public final class AwaitedGroups {
   /**
    * Whether a new version of the application is adding this member's group. The process is ready
    * without such a group, because the group can form only after the rollout, and the rollout waits
-   * for readiness. After a lost disk, a member also waits for its group to be formed. To rule that
-   * case out, the data directory must already hold another group that runs on all processes.
+   * for readiness.
+   *
+   * <p>A member that has lost its disk also waits for its group to be formed. To exclude that case,
+   * this method returns true only if the data directory already holds another group that runs on
+   * all processes.
    */
   public boolean isBeingAdded(LocalMember member, LocalGroups groups) {
     if (!member.waitsForInit() || held.contains(member.identity().group())) {
@@ -94,7 +98,7 @@ public final class AwaitedGroups {
     }
     if (!missing.isEmpty()) {
       return notReady(
-          "the data directory holds the groups [%s], which this process has not started yet. If the application no longer starts a group, or only on demand, list it in %s"
+          "the data directory holds the groups [%s], which this process has not started yet. If the application no longer starts a group, or starts it only on demand, list it in %s"
               .formatted(GroupNames.brief(missing), OPTIONAL));
     }
     return started.isEmpty()

@@ -34,8 +34,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Restores groups from a set of backups, or from files of {@link
  * io.pekkoraft.api.RaftGroup#backup}. Each restored group has one process as its only member, and
- * gets a new identity. The earlier members therefore do not belong to it and can never count
- * towards its majority.
+ * gets a new identity. The earlier members therefore do not belong to the restored group and can
+ * never count towards its majority.
  *
  * <pre>{@code
  * BackedUpGroups backups = BackedUpGroups.of(List.of(Path.of("backups")), System.err::println);
@@ -56,9 +56,9 @@ public final class BackedUpGroups {
    * Reads and verifies backups.
    *
    * @param paths a set of backups, a directory, or one backup file for each group. From a
-   *     directory, the newest complete and intact set is chosen. If it has no sets, the intact file
-   *     with the most entries is chosen for each group
-   * @param unusable receives the reason for each set or file in a directory that is skipped
+   *     directory, the newest complete and intact set is chosen. If the directory has no sets, the
+   *     intact file with the most entries is chosen for each group
+   * @param unusable receives the reason whenever a set or file in a directory is skipped
    * @throws OperatorException if a named file or set cannot be used, if there is no backup, if a
    *     directory lacks a partition of the journal, or if a directory has backups of different
    *     histories
@@ -78,7 +78,7 @@ public final class BackedUpGroups {
     return new BackedUpGroups(ChosenBackups.of(paths, wanted, unusable));
   }
 
-  /** Returns one line for each group that describes its backup, and one for each problem. */
+  /** Describes the backups, with one line for each group and one for each problem. */
   public List<String> describe() throws IOException {
     return backups.describe();
   }
@@ -115,7 +115,7 @@ public final class BackedUpGroups {
 
   /**
    * Restores the groups with an explicit time of day. If a group is restored or recovered twice,
-   * the one with the later time replaces the other.
+   * the resulting group with the later time replaces the other one.
    */
   public void restore(
       NodeId node, String cluster, Path into, boolean replaces, LongSupplier random, Instant time)

@@ -6,8 +6,8 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * The configuration of a process's remote clients. It is checked only once, because that takes much
- * longer than opening a client.
+ * The configuration of a process's remote clients. It is checked only once, because the check takes
+ * much longer than opening a client.
  */
 record ClientConfiguration(NodeConfiguration checked) implements Extension {
   private static final ExtensionId<ClientConfiguration> ID =

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** The system group behind singletons and leases, and this process's session with it. */
+/** The system group behind singletons and leases, and this process's session with that group. */
 final class CoordinationGroup implements SystemGroup {
   private final ProcessContext here;
   private final LocalGroups groups;

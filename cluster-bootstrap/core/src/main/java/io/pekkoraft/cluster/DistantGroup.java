@@ -39,9 +39,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * <p>A command takes effect at most once, because the client sends it through a session. The client
  * opens that session automatically, and opens another when it ends. The outcome is {@code
- * Indeterminate} only if the timeout passed or the session ended, as it does when the group has not
- * heard from this client for a minute. The command may then have taken effect, and proposing it
- * again may apply it a second time.
+ * Indeterminate} only if the timeout passed or the session ended. A session ends, for example, when
+ * the group has not heard from this client for a minute. An indeterminate command may have taken
+ * effect, and proposing it again may apply it a second time.
  *
  * <p>Reads with {@code atMost}, {@code notBefore} and {@code local} consistency go to all members
  * in turn. A {@code local} read may therefore see an older state than the previous read. To prevent
@@ -187,8 +187,8 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
 
   /**
    * Refuses new requests, and ends the client's session once the pending requests are answered.
-   * Close the sessions from {@link #session} first: otherwise they answer new commands with {@code
-   * NoLeader}, and expire. This method does not block.
+   * First close any sessions that you opened with {@link #session}. Otherwise they answer new
+   * commands with {@code NoLeader} and eventually expire. This method does not block.
    */
   @Override
   public void close() {

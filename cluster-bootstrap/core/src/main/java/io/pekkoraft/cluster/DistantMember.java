@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * member.status("counter", Duration.ofSeconds(5)).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>There is no further access control: any process that can reach the other one over Artery may
- * do all of this.
+ * <p>There is no further access control: any process that can reach the administered process over
+ * Artery may do all of this.
  */
 @StableApi
 public final class DistantMember {
@@ -148,7 +148,10 @@ public final class DistantMember {
     return completions.handOver(questions.ask(process, question, timeout));
   }
 
-  /** Shortens the timeout for the remote side, so that its reason for a timeout arrives in time. */
+  /**
+   * Gives the remote process a shorter timeout, so that it can report why it timed out before the
+   * caller stops waiting.
+   */
   private static Duration remoteTimeout(Duration timeout) {
     return timeout.minus(timeout.dividedBy(10));
   }

@@ -11,9 +11,9 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Starts the extension with the actor system if a system service, downing or development mode is
- * enabled, and does nothing otherwise. It is always registered, in {@code reference.conf}. In any
- * other file, an addition to Pekko's list of extensions would depend on how the application
- * resolves its configuration.
+ * enabled, and does nothing otherwise. This class is always registered, because {@code
+ * reference.conf} adds it to Pekko's list of extensions. If another file added it, the effect would
+ * depend on how the application resolves its configuration.
  */
 @InternalApi
 public final class EarlyStart extends ExtensionId<Extension> {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The founders' answers about their groups, which decide whether those groups can be formed.
+ * The founders' answers about their groups. These answers decide whether the groups can be formed.
  *
  * @param answers the answer of each founder that gave a usable one
  * @param silences an error message for each of the other founders
@@ -44,7 +44,7 @@ record FounderSurvey(
         .flatMap(answer -> Stream.ofNullable(answer.groups().get(group)));
   }
 
-  /** Whether every founder has answered that its member waits for the group. */
+  /** Whether every founder has answered that its member waits for the group to be formed. */
   boolean canForm(String group) {
     return silences.isEmpty() && obstacle(group).isEmpty();
   }
@@ -79,7 +79,10 @@ record FounderSurvey(
         : Optional.empty();
   }
 
-  /** Returns the founders of a group that {@link #canForm}, each with its data directory. */
+  /**
+   * Returns the founders of a group, each with the id of its data directory. Call it only if {@link
+   * #canForm} is true.
+   */
   Configuration founders(String group) {
     List<Member> founders = new ArrayList<>();
     answers.forEach(
@@ -93,7 +96,7 @@ record FounderSurvey(
     return new Configuration(founders);
   }
 
-  /** Returns the backups of earlier histories that the founders of these groups have found. */
+  /** Describes the backups from earlier epochs of these groups that the founders have found. */
   List<String> backups(List<String> groups) {
     return groups.stream()
         .flatMap(this::members)

@@ -32,9 +32,9 @@ import org.slf4j.event.Level;
 
 /**
  * Forms groups on request, for {@code raft init} and {@link PekkoRaft#form}. It asks all founders,
- * and permits them to form a group only if each has a member that waits for it. The permission
- * names those members' data directories, and is repeated until a founder runs the group. Safe to
- * use from any thread.
+ * and permits them to form a group only if each founder has a member that waits for that group to
+ * be formed. The permission names those members' data directories, and is sent again and again
+ * until a founder runs the group. Safe to use from any thread.
  */
 final class GroupForming implements RemoteAdmin.Forming {
   private static final Logger LOG = LoggerFactory.getLogger(GroupForming.class);
@@ -160,7 +160,7 @@ final class GroupForming implements RemoteAdmin.Forming {
                   });
     }
 
-    /** Finds out which groups could be formed, without permitting any. */
+    /** Finds out which groups could be formed, without giving permission to form any. */
     CompletionStage<RemoteAnswer.Init> plan() {
       return survey(List.of())
           .thenApply(
@@ -179,7 +179,10 @@ final class GroupForming implements RemoteAdmin.Forming {
       return repeat(() -> survey(wanted).thenApply(survey -> permit(wanted, survey)));
     }
 
-    /** Records a permission for each group that can be formed. The next survey sends them. */
+    /**
+     * Records a permission for each group that can be formed. The next survey sends these
+     * permissions to the founders.
+     */
     private RemoteAnswer.Init permit(List<String> wanted, FounderSurvey survey) {
       List<String> open = wanted.stream().filter(group -> !survey.exists(group)).toList();
       permitted.keySet().retainAll(new HashSet<>(open));
@@ -217,7 +220,8 @@ final class GroupForming implements RemoteAdmin.Forming {
 
     private CompletionStage<FounderSurvey> survey(List<String> names) {
       RemoteQuestion question = new RemoteQuestion.Founding(names, new TreeMap<>(permitted));
-      // Time out before the request does, so that its result can name the silent founders.
+      // Each question times out before the whole request does, so that the request's result can
+      // name the founders that did not answer.
       Duration askTimeout = Collections.min(List.of(left().dividedBy(2), ANSWERS_WITHIN));
       Map<NodeId, RemoteAnswer.Founding> answers = new ConcurrentSkipListMap<>();
       Map<NodeId, String> silences = new ConcurrentSkipListMap<>();

@@ -21,12 +21,15 @@ import java.util.stream.Stream;
 /**
  * Lists the application's groups, in this process and in the others.
  *
- * @param isSystemGroup accepts the names that are left out
+ * @param isSystemGroup tells whether a name belongs to a system group; such groups are not listed
  */
 record GroupListing(ProcessContext here, LocalGroups groups, Predicate<String> isSystemGroup) {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
 
-  /** Returns the groups that were started here, and the given ones from the data directory. */
+  /**
+   * Returns the groups that were started in this process, together with {@code held}, the groups in
+   * the data directory.
+   */
   List<String> local(List<String> held) {
     return ofApplication(Stream.concat(held.stream(), groups.byName().keySet().stream()));
   }

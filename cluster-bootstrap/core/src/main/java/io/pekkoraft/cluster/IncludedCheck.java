@@ -11,9 +11,9 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The health check that {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
- * register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it
- * passes without starting the extension if the application has disabled the features of those
- * files.
+ * register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it does
+ * not always start the extension: if the application has disabled the features that those files
+ * enable, the check simply passes.
  */
 @InternalApi
 public abstract class IncludedCheck implements Supplier<CompletionStage<Boolean>> {

@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 /**
  * A liveness check for Pekko Management, which passes if all members in this process are {@link
  * RaftHealth#alive alive}. {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
- * register such a check. Without them, enable it in the configuration:
+ * register such a check. If you include neither file, enable the check in your configuration:
  *
  * <pre>{@code
  * pekko.management.health-checks.liveness-checks.pekko-raft = "io.pekkoraft.cluster.LivenessCheck"

@@ -26,11 +26,11 @@ record LocalCondition(
     List<SystemService> services,
     List<SystemGroup> systemGroups) {
 
-  /** A check that hangs must not make the node look silent. */
+  /** Limits the health check, so that the node still answers if the check hangs. */
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
   CompletionStage<RemoteAnswer.Condition> check() {
-    // The health check can start groups, which blocks.
+    // The health check runs on another thread, because it can start groups and that blocks.
     CompletableFuture<RemoteAnswer.Condition> checked =
         CompletableFuture.supplyAsync(raft::health, Completions.of(here.system()).executor())
             .thenCompose(
@@ -72,7 +72,8 @@ record LocalCondition(
   private RemoteAnswer.Condition describe(String unready, Map<String, String> members) {
     DowningStatus downing = DowningStatus.of(here.system());
     State lease = downing.state();
-    // A node that has ended hands its work to the others, as in every rolling update.
+    // ENDED is not reported as a fault. In that state the node hands its work to the other nodes,
+    // which happens in every rolling update.
     boolean lacksLease = lease != null && lease != State.RUNNING && lease != State.ENDED;
     String obstacle =
         lacksLease

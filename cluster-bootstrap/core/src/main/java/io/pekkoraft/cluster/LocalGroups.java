@@ -29,9 +29,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that this process hosts, by the name of their group, system groups included. A name
- * has one member at a time: a stopped one stays here until the group is started again or deleted.
- * Safe to use from any thread.
+ * The members that this process hosts, by the name of their group, system groups included. Each
+ * group name has one member at a time. A stopped member stays registered until the group is started
+ * again or deleted. Safe to use from any thread.
  */
 @InternalApi
 public final class LocalGroups {
@@ -131,7 +131,8 @@ public final class LocalGroups {
   }
 
   /**
-   * Returns the addresses at which a remote client should look for a group; none if it runs here.
+   * Returns the other addresses at which a remote client should look for a group. The list is empty
+   * if the group runs in this process.
    */
   List<String> otherPlacesFor(String group) {
     LocalMember member = members.get(group);
@@ -158,7 +159,7 @@ public final class LocalGroups {
   /**
    * Implements {@link PekkoRaft#delete}, without a timeout.
    *
-   * @param marked run as soon as the group counts as deleted
+   * @param marked a callback that runs as soon as the group is marked as deleted
    */
   public synchronized CompletionStage<Done> delete(String group, Runnable marked) {
     requireIdle(group, "deleted");

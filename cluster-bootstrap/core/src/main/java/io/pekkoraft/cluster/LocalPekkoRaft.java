@@ -124,7 +124,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     systemGroups = new ArrayList<>(List.of(coordination));
     services.forEach(service -> systemGroups.addAll(service.systemGroups()));
     if (configuration.addresses().from() != From.CONFIGURATION) {
-      // Last, because its listener needs the groups.
+      // The address actor starts last, because its listener needs the groups.
       addresses.set(
           AddressActor.start(
               system,
@@ -196,7 +196,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
           .answerCondition(
               new LocalCondition(raft.here, raft, raft.services, raft.systemGroups)::check);
     }
-    RemoteAdmin.of(system).answerFor(raft.forming); // last, so that no system group is left out
+    RemoteAdmin.of(system).answerFor(raft.forming); // last, so that init sees all system groups
     return raft;
   }
 

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the groups of a process after they have lost their majority. Each group is rebuilt from
- * its newest surviving log, with this process as its only member. It gets a new identity, so that
- * the earlier members can never count towards its majority.
+ * its newest surviving log, with this process as its only member. The rebuilt group gets a new
+ * identity, so that the earlier members can never count towards its majority.
  *
  * <p>The new data directory is written separately, and the files of the old one do not change.
  */
@@ -46,7 +46,10 @@ public final class LostMajority implements AutoCloseable {
   private final List<EmptiedGroup> emptied = new ArrayList<>();
   private final PrintStream err;
 
-  /** Null if all groups are recovered. */
+  /**
+   * The groups that stay as they are when only some are recovered. Null if all groups are
+   * recovered.
+   */
   private final @Nullable KeptGroups kept;
 
   private LostMajority(
@@ -62,7 +65,7 @@ public final class LostMajority implements AutoCloseable {
         emptied.add(new EmptiedGroup(survivors.get(0).owner().cluster(), name, parts));
       } else if (!parts.containsKey(name)) {
         throw OperatorException.refused(
-            "nothing is left of '%s' in these directories, which have %s. Name a directory that has the group, restore it from a backup, or accept its loss with --empty"
+            "nothing is left of '%s' in these directories, which have the groups %s. Name a directory that has the group, restore it from a backup, or accept its loss with --empty"
                 .formatted(name, parts.keySet()));
       }
     }
@@ -74,7 +77,7 @@ public final class LostMajority implements AutoCloseable {
    * Reads and verifies the surviving data. Blocks.
    *
    * @param directories the data directories of stopped processes, or copies of them. The first
-   *     belongs to the process that will be the only member
+   *     directory belongs to the process that will be the only member
    * @param err receives a line about any data that cannot be used
    * @throws OperatorException if the groups cannot or need not be recovered
    */
@@ -104,7 +107,10 @@ public final class LostMajority implements AutoCloseable {
     }
   }
 
-  /** Rejects a repeated directory, which would otherwise seem to be locked by a running process. */
+  /**
+   * Rejects a directory that is named twice. Otherwise opening it the second time would fail as if
+   * a running process had locked it.
+   */
   private static void requireDistinct(Path directory, List<Survivor> survivors) throws IOException {
     for (Survivor survivor : survivors) {
       if (Files.exists(directory) && Files.isSameFile(directory, survivor.path())) {
@@ -221,7 +227,8 @@ public final class LostMajority implements AutoCloseable {
 
   /**
    * Returns the journal partitions that no survivor has. An application's group may be named like a
-   * partition, so a name counts only if its journal has a store or a placement group.
+   * partition, so a name counts as a partition only if a survivor has a store or a placement group
+   * of that journal.
    */
   private List<String> missingPartitions(List<String> names) {
     Set<String> journals =
@@ -272,7 +279,10 @@ public final class LostMajority implements AutoCloseable {
     recoverInPlace(random, RecoveredGroup.now());
   }
 
-  /** Recovers with an explicit time of day. If a group is recovered twice, the later time wins. */
+  /**
+   * Recovers with an explicit time of day. If a group is recovered twice, the resulting group with
+   * the later time replaces the other one.
+   */
   public void recoverInPlace(LongSupplier random, Instant time) throws IOException {
     inPlace().replace(into -> recoverInto(into, random, time));
   }
@@ -286,7 +296,10 @@ public final class LostMajority implements AutoCloseable {
     recoverInto(into, random, RecoveredGroup.now());
   }
 
-  /** Recovers with an explicit time of day. If a group is recovered twice, the later time wins. */
+  /**
+   * Recovers with an explicit time of day. If a group is recovered twice, the resulting group with
+   * the later time replaces the other one.
+   */
   public void recoverInto(Path into, LongSupplier random, Instant time) throws IOException {
     List<NodeId> invited = kept == null ? List.of() : kept.otherNodes();
     DirectoryRewrite.Content recovered =
@@ -316,7 +329,7 @@ public final class LostMajority implements AutoCloseable {
         });
   }
 
-  /** Copies the data of any persistent actors of the application that use this node's storage. */
+  /** Copies the data of the application's own persistent actors, if any use this node's storage. */
   private void copyApplicationData(Path into, OfflineLog log) throws IOException {
     Path journal = directory().resolve(StoreDirectories.JOURNAL);
     if (Files.exists(journal)) {

@@ -46,7 +46,10 @@ public final class MembershipReport {
       return status;
     }
 
-    /** Whether the group has the wanted members, through this call or before it. */
+    /**
+     * Whether the group has the wanted members, because this call changed them or because it
+     * already had them.
+     */
     public boolean isDone() {
       return status == Status.CHANGED || status == Status.UNCHANGED;
     }

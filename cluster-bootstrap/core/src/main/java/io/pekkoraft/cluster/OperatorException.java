@@ -17,8 +17,8 @@ public final class OperatorException extends RuntimeException {
   public static final int CONFIGURATION = 2;
 
   /**
-   * The exit code for a node that must not take part in its present state, for example after a
-   * wiped disk or a second bootstrap.
+   * The exit code for a node whose present state forbids it to take part in its groups, for example
+   * after a wiped disk or a second bootstrap.
    */
   public static final int REFUSED = 3;
 
@@ -48,7 +48,7 @@ public final class OperatorException extends RuntimeException {
     return new OperatorException(CONFIGURATION, message);
   }
 
-  /** Creates an exception for a node that must not take part in its present state. */
+  /** Creates an exception for a node whose present state forbids it to take part in its groups. */
   public static OperatorException refused(String message) {
     return new OperatorException(REFUSED, message);
   }

@@ -41,7 +41,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * }</pre>
  *
  * <p>To work with bytes instead, pass a {@link StateMachine} to {@link #start(String,
- * StateMachine)}. Its proposals do not wait for a leader, so first wait for {@link
+ * StateMachine)}. With that API, proposals do not wait for a leader, so first wait for {@link
  * io.pekkoraft.api.RaftClient#whenReady()}.
  *
  * <p>A process is a <em>member</em> if its {@code pekko-raft.node.id} is listed in {@code
@@ -87,8 +87,8 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Returns true if this process is a member, and false if it is a client. The answer does not
-   * change while the process runs. With {@code pekko-raft.node.unlisted = client}, one program uses
-   * it to serve as both:
+   * change while the process runs. With {@code pekko-raft.node.unlisted = client}, the same program
+   * can run as a member or as a client:
    *
    * <pre>{@code
    * ReplicatedRef<Accounts> bank =
@@ -101,9 +101,9 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it
-   * together with the others, or with {@code pekko-raft.node.join} waits until it is {@linkplain
-   * #form(Duration) formed}. Call this method with the same name in every member process. It
-   * returns at once, without waiting for the group to form.
+   * together with the other members. If {@code pekko-raft.node.join} is set, the member instead
+   * waits until the group is {@linkplain #form(Duration) formed}. Call this method with the same
+   * name in every member process. It returns at once, without waiting for the group to form.
    *
    * <p>You can start a group again once the {@link RaftMember#stop stop} of its member is complete.
    * The result is a new handle, which continues from the data directory as after a restart of the
@@ -131,30 +131,30 @@ public abstract class PekkoRaft implements Extension {
    *
    * @param onFailure called at most once, on any thread, if the member later finds that it cannot
    *     take part. The member's status reports the problem too
-   * @deprecated Use {@link #start(RaftGroupSetup)}, which can take more options. Stand-ins still
-   *     implement this method.
+   * @deprecated Use {@link #start(RaftGroupSetup)}, which can take more options. Stand-ins in tests
+   *     still implement this method.
    */
   @Deprecated
   public abstract RaftMember start(
       String group, StateMachine stateMachine, Consumer<OperatorException> onFailure);
 
   /**
-   * Forms the groups that the processes in {@code pekko-raft.node.members} have started and are
-   * waiting for, as {@code raft init} does. That includes the replicated journal and the
-   * coordination group. Processes with {@code pekko-raft.node.join = true} never form these groups
+   * Forms the groups that the processes in {@code pekko-raft.node.members} have started but not yet
+   * formed, as {@code raft init} does. That includes the replicated journal and the coordination
+   * group. Processes with {@code pekko-raft.node.join = true} never form these groups
    * automatically.
    *
    * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Do not
    * call it on every start of a process</b>, because it would then form empty groups after a loss
    * of disks. A group is left as it is if one of the listed processes already runs it. A journal is
-   * formed even if backups of an earlier one exist, and this process then logs a warning that names
-   * them.
+   * formed even if backups of an earlier journal exist. This process then logs a warning that names
+   * those backups.
    *
-   * @param timeout how long to wait until all listed processes have started the same groups, and
-   *     those are formed
-   * @return a stage with the names of the groups that this call has formed. It fails with a {@link
-   *     java.util.concurrent.TimeoutException} that says what is missing. Groups may still be
-   *     formed after that, and the call can be repeated
+   * @param timeout how long to wait until all listed processes have started the same groups and
+   *     these groups are formed
+   * @return a stage with the names of the groups that this call has formed. If the timeout passes,
+   *     it fails with a {@link java.util.concurrent.TimeoutException} that says what is missing.
+   *     Groups may still be formed after that, and the call can be repeated
    */
   public CompletionStage<List<String>> form(Duration timeout) {
     throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
@@ -171,11 +171,12 @@ public abstract class PekkoRaft implements Extension {
    * }</pre>
    *
    * @param founders the {@code pekko-raft.node.id} of each process. This process must know their
-   *     addresses, from its settings or as members of its groups
+   *     addresses, either from its settings or because they are members of its groups
    * @return a stage that completes when one of the founders runs the group, even if the group
    *     already existed. It fails like that of {@link #form(Duration)}
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
-   * @throws OperatorException if the name is not valid, or is that of one of the library's groups
+   * @throws OperatorException if the name is not valid, or belongs to one of the library's own
+   *     groups
    */
   public CompletionStage<Done> form(String group, Collection<String> founders, Duration timeout) {
     throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
@@ -189,14 +190,14 @@ public abstract class PekkoRaft implements Extension {
    *
    * <p>A later start with the same name behaves as with an empty data directory: it creates a new
    * member, which never votes in place of the deleted one. After a crash, the group is either
-   * untouched or deleted. The application has to delete backups and the store of a {@link
-   * io.pekkoraft.api.DurableState} itself.
+   * untouched or deleted. This method deletes neither backups nor the store of a {@link
+   * io.pekkoraft.api.DurableState}; the application has to delete those.
    *
    * @param timeout how long to wait for the result. The other processes are asked first, and one
    *     that is down delays the deletion by three seconds
    * @return a stage that completes when the data is gone. It fails with an {@link
-   *     IllegalStateException}, and nothing is deleted, if another process answers that it still
-   *     runs the group with this member. It fails with a {@link
+   *     IllegalStateException}, and nothing is deleted, if the group still runs in another process
+   *     whose configuration lists this member. It fails with a {@link
    *     java.util.concurrent.TimeoutException} if the timeout passes, but the deletion continues.
    *     After a disk failure the group may or may not be deleted, so call this method again
    * @throws IllegalStateException if the local member has not been {@link RaftMember#stop stopped}
@@ -209,23 +210,23 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
-   * Returns the member of the group that this process started last, even if it has stopped. The
-   * result is empty if the group was never started here or has been deleted.
+   * Returns this process's most recently started member of the group, even if that member has
+   * stopped. The result is empty if the group was never started here or has been deleted.
    */
   public abstract Optional<RaftMember> group(String name);
 
   /**
    * Returns the sorted names of the application's groups in this process: those that it has
-   * started, and those in its data directory. After a restart, use it to start the groups that were
-   * created at run time. A group is listed until it is deleted. The library's own groups are left
-   * out.
+   * started, and those in its data directory. After a restart, use this list to start the groups
+   * that were created at run time. A group is listed until it is deleted. The library's own groups
+   * are left out.
    */
   public List<String> groupNames() {
     throw new UnsupportedOperationException(getClass().getName() + " lists no groups");
   }
 
   /**
-   * Asks all member processes with a known address for the application's groups that they have
+   * Asks each member process whose address is known which of the application's groups it has
    * started and not deleted.
    *
    * @return a stage with the sorted names of the groups by {@code pekko-raft.node.id}. A process
@@ -247,7 +248,7 @@ public abstract class PekkoRaft implements Extension {
    * </ul>
    *
    * <p>If only the coordination group is missing, this call starts it. A process without a member
-   * is ready, unless it uses the replicated journal and cannot reach its leader.
+   * is ready, unless it uses the replicated journal and cannot reach the journal's leader.
    */
   public CompletionStage<RaftHealth> health() {
     return CompletableFuture.completedFuture(RaftHealth.GOOD);
@@ -257,12 +258,12 @@ public abstract class PekkoRaft implements Extension {
    * Returns this process's session with the coordination group, the built-in group that grants
    * singletons and leases. A client process has a session too.
    *
-   * <p>A member process starts its member of that group, which is named by {@code
-   * pekko-raft.coordination.group}, on the first call. So either call this method in every member
-   * process, or set {@code pekko-raft.coordination.start = at-once}.
+   * <p>The setting {@code pekko-raft.coordination.group} names that group. A member process starts
+   * its member of the group when this method is first called. So either call this method in every
+   * member process, or set {@code pekko-raft.coordination.start = at-once}.
    *
-   * <p>The method remains for existing programs. New programs should use that setting together with
-   * {@code RaftSingleton}, {@code RaftLease} or the locks of {@code RaftStructures}.
+   * <p>The method remains for existing programs. New programs should use {@code start = at-once}
+   * together with {@code RaftSingleton}, {@code RaftLease} or the locks of {@code RaftStructures}.
    *
    * @throws OperatorException if the group cannot be started here; the message names the setting
    * @throws IllegalStateException if the actor system is terminating
@@ -271,10 +272,10 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Adds a learner to every group of this process. A learner receives the data, but does not vote
-   * until it is {@linkplain #promoteMember(String) promoted}. Call this before its process joins,
-   * or that process becomes a voter by itself. A group that already has a member of this id, voting
-   * or not, is left as it is. So is a group that was started with {@link RaftGroupSetup#formedOn}
-   * or {@link RaftGroupSetup#joining}.
+   * until it is {@linkplain #promoteMember(String) promoted}. Call this method before the learner's
+   * process joins, because otherwise that process automatically becomes a voter. A group that
+   * already has a member with this id, voting or not, is left unchanged. The same applies to a
+   * group that was started with {@link RaftGroupSetup#formedOn} or {@link RaftGroupSetup#joining}.
    *
    * @return the result in each group; see {@link #promoteMember(String)}
    */
@@ -304,7 +305,7 @@ public abstract class PekkoRaft implements Extension {
    * @return a stage with the result in each group. It completes within {@code
    *     pekko-raft.request-timeout}, and never fails. If the change is not done in all groups, the
    *     call can safely be repeated
-   * @throws IllegalArgumentException if no member can have this id
+   * @throws IllegalArgumentException if the id is not a valid node id
    */
   public final CompletionStage<MembershipReport> promoteMember(String id) {
     return promoteMember(id, requestTimeout());
@@ -317,11 +318,11 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Removes a member from every group of this process, as {@code raft remove} does for one group. A
-   * process may remove itself. A group that has no member of this id is reported as unchanged.
+   * process may remove itself. A group that has no member with this id is reported as unchanged.
    *
    * <p>If the journal uses partition placement, retire the node first. If the node still stores a
-   * partition that this process has no member of, nothing is changed, and the report names that
-   * partition.
+   * partition and this process is not a member of that partition, nothing is changed, and the
+   * report names the partition.
    *
    * @return the result in each group; see {@link #promoteMember(String)}
    */
@@ -352,7 +353,7 @@ public abstract class PekkoRaft implements Extension {
    *
    * @throws IllegalArgumentException if the state, a command or a query has no usable serializer
    * @throws OperatorException if this process cannot host the group; the message names the setting
-   * @throws IllegalStateException as {@link #start(String, StateMachine)}
+   * @throws IllegalStateException in the same cases as {@link #start(String, StateMachine)}
    */
   public <S> ReplicatedRef<S> start(Replicated<S> definition) {
     throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
@@ -365,7 +366,7 @@ public abstract class PekkoRaft implements Extension {
    * raft.start(new Bank(), setup -> setup.formedOn("a", "d", "e"));
    * }</pre>
    *
-   * @param options adds options to the setup that it is given
+   * @param options a function that receives the default setup and adds options to it
    */
   public <S> ReplicatedRef<S> start(
       Replicated<S> definition, UnaryOperator<RaftGroupSetup> options) {

@@ -87,8 +87,8 @@ final class ProcessHealth {
   /**
    * Checks that all awaited groups have started. Some system groups start on first use, but an
    * application might use them only after the process is ready. So this method starts them itself.
-   * It waits until no other group is missing, because the application has bound its metrics by
-   * then.
+   * It starts them only when no other group is missing, because by then the application has
+   * registered its metrics, which should cover the system groups too.
    */
   private RaftHealth startupHealth() {
     Set<String> started = groups.byName().keySet();

@@ -52,9 +52,10 @@ final class ProcessMembership {
   private final TimeAndChance time;
 
   /**
-   * The minimum timeout of an attempt that may wait for lagging members. If they do not catch up,
-   * the leader rejects the change at its first heartbeat in the last tenth of the timeout. This
-   * minimum makes that tenth two heartbeats long, so that the rejection arrives before the timeout.
+   * The minimum timeout of an attempt that may wait for lagging members. If they have not caught up
+   * when 90% of the timeout has passed, the leader rejects the change at its next heartbeat. With
+   * this minimum, the remaining 10% last two heartbeat intervals, so the rejection arrives before
+   * the timeout.
    */
   private final Duration shortestWaitForMembers;
 
@@ -153,8 +154,8 @@ final class ProcessMembership {
     }
 
     /**
-     * Returns the minimum time for a retry. A shorter retry would time out, and so replace a known
-     * reason for the failure with an unknown outcome.
+     * Returns the minimum time that must be left for a retry. With less time the retry would time
+     * out, and its unknown outcome would replace the known reason for the failure.
      */
     private Duration neededAfter(Outcome failure) {
       return Refusal.TIMED_OUT.isCauseOf(failure) ? shortestWaitForMembers : PAUSE;

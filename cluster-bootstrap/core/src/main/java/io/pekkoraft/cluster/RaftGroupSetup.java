@@ -62,9 +62,9 @@ public final class RaftGroupSetup {
 
   /**
    * Returns a copy that forms the group on the given processes only. Start the group with the same
-   * ids in each of them. They may have joined the cluster later: {@code pekko-raft.node.join} does
-   * not apply to this group. Once the group exists, its log decides who the members are. This
-   * option replaces {@link #joining}.
+   * ids in each of them. These processes need not be founders of the cluster, because {@code
+   * pekko-raft.node.join} does not apply to this group. Once the group exists, its log decides who
+   * the members are. This option replaces {@link #joining}.
    *
    * @param ids the {@code pekko-raft.node.id} of each process, in any order, including this one
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
@@ -103,7 +103,10 @@ public final class RaftGroupSetup {
     return with(new Participation.Joins(true));
   }
 
-  /** Returns a copy that does not form the group automatically if an earlier backup is named. */
+  /**
+   * Returns a copy that does not form the group automatically if a backup of the group's earlier
+   * data exists. {@code earlierBackup} describes that backup, and is empty if there is none.
+   */
   RaftGroupSetup beside(String earlierBackup) {
     return participation instanceof Participation.Configured
         ? with(new Participation.Configured(earlierBackup))

@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 /**
  * A readiness check for Pekko Management, which passes if all members in this process are {@link
  * RaftHealth#ready ready}. {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
- * register such a check. Without them, enable it in the configuration:
+ * register such a check. If you include neither file, enable the check in your configuration:
  *
  * <pre>{@code
  * pekko.management.health-checks.readiness-checks.pekko-raft = "io.pekkoraft.cluster.ReadinessCheck"

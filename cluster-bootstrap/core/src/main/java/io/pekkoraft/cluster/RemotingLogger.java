@@ -25,7 +25,8 @@ import scala.runtime.BoxedUnit;
  * <ul>
  *   <li>Remoting warnings that need no action are logged at INFO level.
  *   <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning.
- *   <li>A tool that connects without knowing the name of this actor system is sent that name.
+ *   <li>If a tool connects without knowing the name of this actor system, the logger sends it that
+ *       name.
  *   <li>An error about a missing serializer gets advice on how to fix it.
  * </ul>
  */
@@ -57,7 +58,10 @@ public final class RemotingLogger extends Slf4jLogger {
           + " such as jackson-cbor"
           + " (docs/singleton.md).";
 
-  /** Bounds the memory for reported peers. The limit is well above the size of a group. */
+  /**
+   * The maximum number of peers that the logger warns about and remembers. It is well above the
+   * size of a group.
+   */
   private static final int MAX_REPORTED = 100;
 
   private final Set<String> reported = new HashSet<>();

@@ -31,26 +31,37 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a restored or recovered node from replacing groups that still work. Members and clients
  * abandon their epoch as soon as they hear of a later one. So before such a node starts any member,
- * it asks the other processes for their status, which tells them nothing of its epoch.
+ * it asks the other processes for their status. The question does not reveal the node's new epoch.
  *
- * <p>Silence permits the start, because the other nodes may be lost. But the cause may also be a
- * wrong certificate or address here, so each later start asks again until another node has joined.
- * The wait is counted in rounds, so that a stall of this process does not shorten it.
+ * <p>If the other nodes do not answer, the members may start, because those nodes may be lost. But
+ * they may also be silent because this node has a wrong certificate or address. So the {@link
+ * RestoreMark} stays in the data directory, and each later start asks again until another node has
+ * joined. The wait for answers is counted in rounds of questions, so that a stall of this process
+ * does not shorten it.
  */
 final class RestoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
   private static final Duration ROUND = Duration.ofMillis(500);
 
-  /** The wait if all have answered. It lets members that are not listed connect to this node. */
+  /**
+   * The number of rounds to wait even if all known processes have answered. It gives members that
+   * the configuration does not list the time to connect to this node.
+   */
   private static final int FEWEST_ROUNDS = 6;
 
-  /** The wait for silent nodes. The first requests of the application outlast it by default. */
+  /**
+   * The number of rounds to wait for nodes that do not answer. This wait is shorter than the
+   * default request timeout, so the application's first requests do not time out during it.
+   */
   private static final int MOST_ROUNDS = 14;
 
-  /** The additional wait until Pekko Discovery or Cluster first names any process. */
+  /** The number of additional rounds to wait for Pekko Discovery or Cluster to find any process. */
   private static final int MOST_LOOKUP_ROUNDS = 120;
 
-  /** Limits the questions to a process with thousands of groups. One working group is enough. */
+  /**
+   * The maximum number of groups to ask one process about, because it may have thousands. Finding
+   * one working group is enough to refuse the start.
+   */
   private static final int MOST_GROUPS = 100;
 
   private final ProcessContext here;
@@ -75,7 +86,7 @@ final class RestoreCheck {
   /**
    * Begins the check if the directory needs it. Blocks.
    *
-   * @return null if it needs none
+   * @return the check, or null if the directory needs none
    * @throws OperatorException if an earlier start was refused
    */
   static @Nullable RestoreCheck begin(ProcessContext here, DataDirectory data) {
@@ -99,7 +110,10 @@ final class RestoreCheck {
     lookupRoundsLeft = 0;
   }
 
-  /** Removes the mark if another node has joined. Configurations of earlier epochs do not count. */
+  /**
+   * Removes the {@link RestoreMark} if another node has joined. Configurations of earlier epochs do
+   * not count.
+   */
   void onMembers(Configuration members) {
     if (members.has(owner.id(), owner.incarnation())
         && members.members().stream().anyMatch(it -> it.hasJoined() && !it.id().equals(owner.id()))
@@ -181,7 +195,7 @@ final class RestoreCheck {
     }
     Set<NodeId> nodes = running.computeIfAbsent(status.group(), first -> new TreeSet<>());
     nodes.add(status.node());
-    // A majority without a leader is about to elect one.
+    // A running majority that has no leader also counts, because it is about to elect one.
     if (status.leader() != null || status.configuration().isMajority(nodes::contains)) {
       finding =
           Optional.of(
@@ -191,9 +205,11 @@ final class RestoreCheck {
   }
 
   /**
-   * Returns whether a member has data of another group with the names of a restored one. A node
-   * that has lost its disk does not count, although its id is that of a voter. The restored group
-   * itself can be running if an older release has used the directory, and left the mark.
+   * Returns whether the member with this status holds data of a rival group: a different group with
+   * the same cluster name and group name as a restored one. A node that has lost its disk does not
+   * count, although it has a voter's id. Neither does a member of the restored group itself. That
+   * group can already be running if an older release has used this directory without removing the
+   * {@link RestoreMark}.
    */
   private boolean isOfRival(RaftStatus status) {
     Identity own = restored.get(status.group().group());

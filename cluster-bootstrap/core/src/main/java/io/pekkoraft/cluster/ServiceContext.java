@@ -22,8 +22,8 @@ public record ServiceContext(
     ProcessContext here, LocalGroups groups, @Nullable AwaitedGroups awaited) {
 
   /**
-   * Like {@link DistantGroup#find}, but the caller chooses the accepted epochs and the routing of
-   * weak reads.
+   * Like {@link DistantGroup#find}, but the caller chooses which epochs the client accepts, and
+   * where it sends reads that need not be linearizable.
    */
   public RemoteClient findMembers(String group, WeakReads weakReads, KnownEpochs epochs) {
     ActorSystem<?> system = here.system();

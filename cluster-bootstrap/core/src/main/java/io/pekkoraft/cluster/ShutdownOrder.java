@@ -30,7 +30,8 @@ final class ShutdownOrder {
   interface Ending {
 
     /**
-     * Rejects further starts of groups, and releases everything except leaderships. Never fails.
+     * Rejects further starts of groups, and releases everything that the process holds in the
+     * system groups, such as leases. It does not transfer any leadership. The stage never fails.
      */
     CompletionStage<Done> leave(Duration timeout);
 

@@ -41,7 +41,7 @@ public interface SystemGroup {
 
   /**
    * Returns the reason why the local member cannot be backed up now, or an empty string if it can.
-   * The stage fails if that is unknown.
+   * The stage fails if it is not known whether the member can be backed up.
    */
   default CompletionStage<String> obstacleToBackup() {
     return CompletableFuture.completedFuture("");
@@ -50,7 +50,7 @@ public interface SystemGroup {
   /**
    * Starts this process's member or client of the group, unless it is already running.
    *
-   * @throws OperatorException if it cannot be started here; the message names the key
+   * @throws OperatorException if it cannot be started here; the message names the setting
    * @throws IllegalStateException if the actor system is ending
    */
   void start();

@@ -24,7 +24,9 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface SystemService {
 
-  /** Creates a service. It has a public constructor without parameters, and no state. */
+  /**
+   * Creates a service. A provider has no state, and needs a public constructor without parameters.
+   */
   interface Provider {
     /** An enabled service starts with the actor system. */
     boolean isEnabled(Config config);
@@ -62,7 +64,10 @@ public interface SystemService {
   /** Returns the health of the service itself, apart from that of its members. */
   CompletionStage<RaftHealth> health();
 
-  /** Says why requests of this process to the service fail; empty if nothing shows that. */
+  /**
+   * Returns the reason why this process's requests to the service fail, or an empty string if no
+   * failure is known.
+   */
   String obstacle();
 
   /**
@@ -73,12 +78,12 @@ public interface SystemService {
   CompletionStage<MembershipReport> guardRemoval(
       NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal);
 
-  /** Returns the groups that this process depends on, whether or not it has members of them. */
+  /** Returns the groups that this process depends on, whether or not it hosts a member of them. */
   List<String> usedGroups();
 
   /**
-   * Returns a function that fetches the explanation of a used group from its remote members. The
-   * result is empty if this process has a member of the group.
+   * Returns a function that asks the remote members of one of the {@link #usedGroups} to explain
+   * its status. The result is empty if this process has a member of the group.
    */
   Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group);
 

@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
  * Finds the {@link SystemService}s of the jars on the class path.
  *
  * <p>The services are named in {@code reference.conf}, because a {@code ServiceLoader} would fail
- * silently in a shaded jar that does not merge its files.
+ * silently in a shaded jar that does not merge the {@code META-INF/services} files.
  */
 @InternalApi
 public final class SystemServices {
@@ -43,9 +43,9 @@ public final class SystemServices {
   }
 
   /**
-   * Rejects an enabled journal when its jar is missing. Typesafe Config ignores an include that it
-   * cannot find, so {@code pekko-raft-journal.conf} is shipped in this jar to make the mistake
-   * detectable.
+   * Rejects an enabled journal when its jar is missing. This check works because {@code
+   * pekko-raft-journal.conf}, which enables the journal, is shipped in the core jar. If that file
+   * were in the missing jar, Typesafe Config would silently ignore the include.
    */
   private static void refuseJournal(Config config) {
     if (config.hasPath(JOURNAL_ENABLED) && config.getBoolean(JOURNAL_ENABLED)) {

@@ -54,7 +54,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
    *
    * @param self this process
    * @param listed the configured members
-   * @param joins true if this process is to join a group that exists
+   * @param joins true if this process joins existing groups instead of forming them
    * @param book the known addresses, which the actor updates
    * @param askInterval the time between two rounds of requests
    */
@@ -79,7 +79,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
      * Called when another process has this node's id. The call is repeated for every message from
      * that process, because a local member may begin to rejoin later and must then be stopped too.
      *
-     * @param isNews true once for each start of that process
+     * @param isNews true only for the first call after each start of the other process
      */
     void duplicateProcess(Introduction other, boolean isNews);
   }

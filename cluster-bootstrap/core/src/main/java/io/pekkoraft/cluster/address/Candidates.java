@@ -3,13 +3,16 @@ package io.pekkoraft.cluster.address;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** A source of addresses at which members may run. The caller verifies who is at each address. */
+/**
+ * A source of addresses at which members may run. The caller verifies which node runs at each
+ * address.
+ */
 public interface Candidates {
 
   /**
    * Performs one lookup.
    *
-   * @return addresses of actor systems, as {@code pekko://system@host:port}; may fail
+   * @return addresses of actor systems, as {@code pekko://system@host:port}. The stage may fail
    */
   CompletionStage<Set<String>> look();
 }

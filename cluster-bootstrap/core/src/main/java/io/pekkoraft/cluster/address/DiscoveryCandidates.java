@@ -20,8 +20,8 @@ public final class DiscoveryCandidates implements Candidates {
 
   /**
    * @param method the discovery method; empty for the application's default
-   * @param portName empty for none
-   * @param protocol empty for none
+   * @param portName the name of the port to look up; empty for none
+   * @param protocol the protocol to look up; empty for none
    * @param own the address of this actor system. It supplies the scheme and system name of the
    *     results, and the port if discovery returns none
    */

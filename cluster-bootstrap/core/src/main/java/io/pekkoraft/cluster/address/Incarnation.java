@@ -5,8 +5,8 @@ package io.pekkoraft.cluster.address;
  * normally use the incarnation of their data directory. A member that replaces an earlier one in
  * the same directory gets a new incarnation, whose lower 32 bits still identify the directory.
  *
- * <p>A node is identified by its id and incarnation, because the result of an address lookup can be
- * out of date.
+ * <p>A node is identified by its id and incarnation rather than by its address, because the result
+ * of an address lookup can be out of date.
  */
 public final class Incarnation {
   private static final long OF_DIRECTORY = 0xFFFF_FFFFL;

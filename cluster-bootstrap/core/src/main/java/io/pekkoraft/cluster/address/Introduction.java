@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the sender's cluster name
  * @param node the sender's node id; null for a client
  * @param incarnation the identity of the sender's data directory; 0 for a client
- * @param bootId the random number of this start of the process
+ * @param bootId a random number that the sender chooses each time it starts
  * @param address the sender's address, as {@code pekko://system@host:port}
  * @param question true if the receiver should reply with its own introduction
  */

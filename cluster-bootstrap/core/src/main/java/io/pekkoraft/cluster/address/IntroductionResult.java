@@ -10,8 +10,8 @@ public sealed interface IntroductionResult {
   record Member(Introduction who) implements IntroductionResult {}
 
   /**
-   * Two processes claim the same node id. The caller must check that the known process still
-   * answers, and call {@link KnownMembers#replace} if it does not.
+   * Two processes claim the same node id. The caller must check that the process that was known
+   * first ({@code present}) still answers, and call {@link KnownMembers#replace} if it does not.
    */
   record Disputed(Introduction newcomer, Introduction present) implements IntroductionResult {}
 

@@ -23,8 +23,8 @@ public final class KnownMembers {
   /**
    * @param self this process
    * @param listed the configured members
-   * @param joins true if this process joins existing groups. Until it knows the members of one, it
-   *     also accepts unlisted nodes
+   * @param joins true if this process joins existing groups. Until it knows the members of any
+   *     group, it also accepts nodes that the configuration does not list
    */
   public KnownMembers(Introduction self, Set<NodeId> listed, boolean joins) {
     this.self = self;
@@ -33,7 +33,8 @@ public final class KnownMembers {
   }
 
   /**
-   * Records a member's incarnation. From now on, its id is rejected with any other data directory.
+   * Records a member's incarnation. From now on, a process that claims this member's id is rejected
+   * if it has a different data directory.
    */
   public void admit(NodeId member, long incarnation) {
     admitted.put(member, incarnation);
@@ -66,7 +67,7 @@ public final class KnownMembers {
           who,
           "is '"
               + node
-              + "' with another data directory than the group's member (incarnation "
+              + "' with another data directory, not that of the group's member (incarnation "
               + Long.toHexString(who.incarnation())
               + ", not "
               + Long.toHexString(expected)
@@ -91,8 +92,9 @@ public final class KnownMembers {
   }
 
   /**
-   * Ends a dispute in favour of the known process, if the answer comes from that process. Returns
-   * the rejected process, or null if no dispute was ended.
+   * Ends a dispute between two processes that claim the same node id, if {@code answered} comes
+   * from the one that was known first. That process keeps the id. Returns the rejected newcomer, or
+   * null if no dispute was ended.
    */
   public @Nullable Introduction settle(Introduction answered) {
     NodeId node = answered.node();

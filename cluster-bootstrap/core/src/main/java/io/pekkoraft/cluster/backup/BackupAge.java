@@ -33,7 +33,9 @@ public final class BackupAge implements Extension {
     return ID.apply(system);
   }
 
-  /** Notes the time of the newest backup of a group, or of the newest complete set. */
+  /**
+   * Records the time of the newest backup of a group, or of the newest complete {@link BackupSet}.
+   */
   void written(String name, Instant time) {
     times.put(name, time);
   }
@@ -44,7 +46,8 @@ public final class BackupAge implements Extension {
   }
 
   /**
-   * Keeps only the matching names, because this process is no longer responsible for the others.
+   * Forgets the backups whose names do not match, because this process is no longer responsible for
+   * them.
    */
   void retain(Predicate<String> names) {
     times.keySet().removeIf(names.negate());

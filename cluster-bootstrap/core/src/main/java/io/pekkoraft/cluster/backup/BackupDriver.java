@@ -35,23 +35,27 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * Fetches one {@link BackupSet} of all groups of an application into a directory of this machine.
- * It needs no member in its own process, so the command line and the schedule both use it.
+ * Fetches a backup of each of an application's groups, and writes them as one {@link BackupSet}
+ * into a directory on this machine. It needs no member in its own process, so the command line and
+ * the schedule both use it.
  */
 public final class BackupDriver {
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Determines which groups may fall back to a possibly stale or an earlier backup. */
+  /**
+   * Determines which groups may fall back if no current backup can be made. Falling back means
+   * using a member's possibly stale state or the group's previous backup.
+   */
   public enum Tolerance {
     /** Only groups that the application has stopped may lack a current backup. */
     NONE,
     /**
-     * The journal must be complete. Other groups may fall back, so that they cannot block its
-     * backup.
+     * The journal must be complete. Other groups may fall back, so that they cannot block the
+     * journal's backup.
      */
     OTHER_GROUPS,
-    /** The set may be incomplete. */
+    /** The journal's partitions may fall back too, in which case the set is incomplete. */
     ALL_GROUPS
   }
 
@@ -233,8 +237,8 @@ public final class BackupDriver {
 
   /**
    * Chooses the member to fetch from. The first attempts use the member that supplied the last set,
-   * because that set already has most of its files. That member may lag, so later attempts use the
-   * leader.
+   * because that set already has most of this member's files. That member may lag, so later
+   * attempts use the leader.
    */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
@@ -306,7 +310,8 @@ public final class BackupDriver {
   }
 
   private CompletionStage<Done> fetchAlone(String group) {
-    // Many groups can lack a leader at once, and only the first of them waits for an election.
+    // Many groups can lack a leader at once, so only the first group with a problem gets retries,
+    // which leave time for an election. Later groups get a single attempt.
     return attempt(troubles.isEmpty() ? 1 : ATTEMPTS, number -> fetchCurrent(group, number))
         .exceptionallyCompose(
             failure ->
@@ -339,9 +344,10 @@ public final class BackupDriver {
   }
 
   /**
-   * Handles a group that is in the last set but on no process. Its disks may be lost, so its last
-   * backup is carried over. The group is dropped only if it is known to be deleted, or if the last
-   * set belongs to a replaced history and is therefore kept anyway.
+   * Handles a group that is in the last set, but that no process has now. The group's disks may be
+   * lost, so its last backup is copied into the new set. The group is left out in only two cases:
+   * it is known to be deleted, or the last set is from before a restore, a recovery or a new
+   * formation. Such a set is kept anyway.
    */
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();
@@ -371,7 +377,10 @@ public final class BackupDriver {
             });
   }
 
-  /** Falls back to the newer of a member's possibly stale state and the group's last backup. */
+  /**
+   * Falls back to a member's possibly stale state or to the group's last backup, whichever is
+   * newer.
+   */
   private CompletionStage<Done> fetchSubstitute(String group, String why) {
     Holder fullest = survey.fullest(group).orElse(null);
     boolean isNewer =

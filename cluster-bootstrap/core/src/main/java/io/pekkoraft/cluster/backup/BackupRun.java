@@ -28,7 +28,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Sends a driver's requests for one backup set to the {@link BackupSource}s. */
+/**
+ * Sends the requests that a {@link BackupDriver} makes for one backup set to the {@link
+ * BackupSource}s.
+ */
 final class BackupRun {
   private static final Duration TIMEOUT = BackupSource.ANSWERS_WITHIN.plusSeconds(1);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -60,7 +63,10 @@ final class BackupRun {
     return attempts.incrementAndGet();
   }
 
-  /** Requests a step that needs no position, and returns the index from the reply. */
+  /**
+   * Asks a member for a step that needs neither a log index nor a file offset as its argument.
+   * Returns the index from the reply.
+   */
   CompletionStage<Long> ask(Step step, Holder member, int attempt) {
     return ask(step, member, attempt, 0, 0, TIMEOUT).thenApply(RemoteAnswer.Backup::index);
   }
@@ -85,10 +91,10 @@ final class BackupRun {
 
   /**
    * Whether the application has deleted a group since its last backup. Deletions before that backup
-   * are ignored, because they may only have taken the group off one process.
+   * are ignored, because such a deletion may only have taken the group off one process.
    *
-   * @param source the node that supplied the last backup. A deletion there counts regardless of its
-   *     time
+   * @param source the node that supplied the last backup. A deletion on that node counts no matter
+   *     when it happened
    * @param age the time since the last set began
    */
   CompletionStage<Boolean> wasDeleted(
@@ -144,7 +150,8 @@ final class BackupRun {
   /**
    * Fetches a backup into a file. A failure leaves no file behind.
    *
-   * @param earlier see {@link IncomingBackup}
+   * @param earlier previous backups whose files {@link IncomingBackup} can link to instead of
+   *     fetching them
    */
   CompletionStage<BackupHeader> fetch(
       Begun backup, Path file, List<Path> earlier, BackupProgress progress) {

@@ -41,8 +41,9 @@ import scala.concurrent.ExecutionContextExecutor;
 /**
  * Periodically backs up the groups that this process leads, as configured in {@code
  * pekko-raft.backup}. The time of the last backup is read from the file names, so a new leader
- * continues the schedule. Backups of another incarnation of a group are never deleted, because they
- * may hold the only copy of lost writes.
+ * continues the schedule. A group that is restored, recovered or formed again is a new incarnation
+ * of that group. Backups of other incarnations are never deleted, because they may hold the only
+ * copy of lost writes.
  *
  * <p>Each leader backs up its own group, because the groups need no common point in time. The
  * journal's partitions do need one, so an application with the journal uses {@link SetSchedule}
@@ -55,7 +56,7 @@ public final class BackupSchedule {
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofMinutes(1);
   static final String NO_DIRECTORY = "there is no such directory: create or mount it";
   static final String NO_LINKS =
-      "the directory has no hard links, so each backup takes the room of a full copy";
+      "the directory has no hard links, so each backup takes as much space as a full copy";
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
@@ -79,7 +80,8 @@ public final class BackupSchedule {
   public interface Listener {
 
     /**
-     * @param reason why a due backup failed or is deficient; empty if there is no problem
+     * @param reason why a backup that was due has failed or is overdue; empty if there is no
+     *     problem
      */
     void troubled(String group, String reason);
   }
@@ -187,8 +189,9 @@ public final class BackupSchedule {
   }
 
   /**
-   * Returns the executor of the checks. They go on while the directory hangs, so they must not
-   * touch it.
+   * Returns the executor for the periodic checks of whether a backup is due. The checks must keep
+   * running even if access to the backup directory hangs, so code on this executor must not touch
+   * that directory.
    */
   static ExecutionContextExecutor checking(ActorSystem<?> system) {
     return system
@@ -421,7 +424,7 @@ public final class BackupSchedule {
     }
   }
 
-  /** Selects the scheduled backups of this incarnation, and keeps their order. */
+  /** Selects the scheduled backups of this incarnation of the group, in their given order. */
   private static List<Path> own(GroupIdentity identity, List<StoredBackup> backups) {
     return backups.stream()
         .filter(backup -> backup.group().equals(identity))

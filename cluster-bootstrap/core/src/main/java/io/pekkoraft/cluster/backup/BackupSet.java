@@ -92,7 +92,7 @@ public record BackupSet(
     text.append("time = %s\ncomplete = %b\n".formatted(time, isComplete));
     for (Entry entry : groups.values()) {
       GroupIdentity group = entry.group();
-      BackupFile.header(file(directory, group.group())); // fails if another run has deleted it
+      BackupFile.header(file(directory, group.group())); // fails if another run deleted the file
       text.append(
           String.join(
               " ",

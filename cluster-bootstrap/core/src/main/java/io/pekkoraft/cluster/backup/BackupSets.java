@@ -98,7 +98,7 @@ public final class BackupSets {
     return unfinished;
   }
 
-  /** Returns where earlier runs may have left a backup of the group, the newest first. */
+  /** Returns the paths at which earlier sets may have a backup of the group, the newest first. */
   List<Path> filesOf(String group) {
     return all.stream().map(set -> BackupSet.file(set, group)).toList();
   }
@@ -120,11 +120,13 @@ public final class BackupSets {
   }
 
   /**
-   * Rejects a directory that holds backups of another cluster, of another journal, or of a later
-   * incarnation. A restore would mistake the new set for their successor.
+   * Rejects a directory that holds backups of another cluster, of another journal, or of a group
+   * that has since replaced the running one. A restore would wrongly take the new set for a newer
+   * state of the data in those backups.
    *
    * @param present the running groups, by name
-   * @param partitions the groups whose history must match; empty to check all groups
+   * @param partitions the groups whose existing backups are compared with the running group; empty
+   *     to check all groups
    */
   public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
       throws IOException {
@@ -160,11 +162,12 @@ public final class BackupSets {
   }
 
   /**
-   * Deletes old sets of the same kind as the new one, manual or scheduled. Sets of other
-   * incarnations of the journal are kept. So is the last set with the old data of a group that was
-   * formed again.
+   * Deletes old sets of the same kind as the new one, manual or scheduled. Sets from another epoch
+   * of the journal are kept. If a group was formed again, the last set that has its old data is
+   * kept too.
    *
-   * @param keep the number of complete sets to keep, and also the limit for newer incomplete sets
+   * @param keep the number of complete sets to keep. Up to the same number of incomplete sets are
+   *     kept if they are newer than all complete ones
    * @return warnings for the operator
    */
   public List<String> deleteOld(BackupSet written, int keep) {
@@ -211,7 +214,7 @@ public final class BackupSets {
    * Deletes the unfinished sets of earlier runs of the same kind, manual or scheduled.
    *
    * @param isWritten whether this run succeeded. If not, the newest unfinished set is kept, because
-   *     its run may still succeed
+   *     the run that writes it may still succeed
    */
   public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()

@@ -34,14 +34,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the backups of this process's members to a local or remote {@link BackupDriver}. A driver
- * may crash at any time, so paused writes resume after a timeout, and the backups of an idle run
- * are closed.
+ * can pause a group's writes and keep backups open during its {@link BackupRun}, but it may crash
+ * at any time. So paused writes resume after a timeout, and a run's backups are closed when its
+ * requests stop.
  */
 public final class BackupSource implements RemoteAdmin.Source {
   /** The longest time for which one request can pause a group's writes. */
   static final Duration LONGEST_HOLD = Duration.ofSeconds(1);
 
-  /** Each step is answered within this time. */
+  /** The time within which this source answers each request of a driver. */
   static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
 
   /** The minimum time for which a run's backups stay open after its last request. */
@@ -217,7 +218,8 @@ public final class BackupSource implements RemoteAdmin.Source {
 
   /**
    * Begins a backup and returns its index, or 0 if the member is busy and the driver has to wait.
-   * Fails on a follower that lacks the requested entry, because it may never receive that entry.
+   * The request names an entry that the backup must include. The stage fails on a follower that
+   * lacks this entry, because the follower may never receive it.
    */
   private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
     HostedMember member = member(asked);

@@ -45,8 +45,8 @@ public final class BackupSurvey {
   }
 
   /**
-   * Asks one process and, transitively, all processes that it knows. Fails if the first does not
-   * answer.
+   * Asks the given process and, transitively, all processes that it knows. Fails if the given
+   * process does not answer.
    */
   static CompletionStage<BackupSurvey> from(RemoteAdmin admin, String process) {
     return from(admin, process, TIMEOUT);
@@ -70,7 +70,10 @@ public final class BackupSurvey {
                     other -> ask(admin, other).exceptionally(silent -> Done.done())));
   }
 
-  /** Records an answer, and returns the processes in it that have not been asked yet. */
+  /**
+   * Records an answer. Returns the processes that the answer names and that have not been asked
+   * yet.
+   */
   private synchronized List<String> add(String process, RemoteAnswer answer) {
     answered.add(process);
     if (!(answer instanceof Inventory inventory)) {
@@ -189,7 +192,9 @@ public final class BackupSurvey {
   }
 
   /**
-   * Returns any reason why the journal cannot be backed up now, preferring the leaders' answers.
+   * Returns a reason why the journal cannot be backed up now, if there is one. For each partition
+   * it uses the leader's answer or, without a leader, that of the member with the highest applied
+   * index.
    */
   Optional<String> obstacle() {
     return partitions.stream()

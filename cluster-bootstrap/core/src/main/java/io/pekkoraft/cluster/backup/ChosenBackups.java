@@ -84,7 +84,7 @@ public final class ChosenBackups {
     List<String> missing = missingPartitions(groups);
     if (!missing.isEmpty() && wanted.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
       throw OperatorException.refused(
-          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without them, name the files of the others"
+          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without these partitions, name the files of the others"
               .formatted(missing));
     }
     ChosenBackups found = new ChosenBackups(groups, sets, !wanted.isEmpty());
@@ -159,9 +159,9 @@ public final class ChosenBackups {
   }
 
   /**
-   * Whether a backup may belong to a journal with several partitions. Only a set's manifest records
-   * that. A backup outside a set qualifies if it is named like a partition and consists of a list
-   * of files.
+   * Whether a backup may belong to a journal with several partitions. Only the manifest of a {@link
+   * BackupSet} says so for certain. A backup outside a set is assumed to be a partition if it is
+   * named like one and its content is a list of files.
    */
   private static boolean mayBePartition(StoredBackup backup) {
     String name = backup.group().group();
@@ -181,7 +181,7 @@ public final class ChosenBackups {
         .toList();
   }
 
-  /** Returns one line for each group that describes its backup, and one for each problem. */
+  /** Describes the backups, with one line for each group and one for each problem. */
   public List<String> describe() throws IOException {
     List<String> lines = new ArrayList<>();
     for (StoredBackup backup : groups.values()) {
@@ -220,7 +220,9 @@ public final class ChosenBackups {
     return groups;
   }
 
-  /** Whether other groups were left out on purpose. */
+  /**
+   * Whether the caller asked for particular groups, so that any others were left out on purpose.
+   */
   public boolean isSelection() {
     return isSelection;
   }

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers when {@code raft backup} last fetched a complete set. This process cannot see where the
- * set went, so the command tells it. The time is kept in the data directory, because restarts must
- * not hide that the backups have stopped. Safe to use from any thread.
+ * Remembers when {@code raft backup} last fetched a complete {@link BackupSet}. This process cannot
+ * see the directory to which the set was written, so the command reports each set to it. The time
+ * is kept in the data directory, so that monitoring still notices missing backups after a restart.
+ * Safe to use from any thread.
  */
 public final class FetchedBackups implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(FetchedBackups.class);
@@ -42,7 +43,10 @@ public final class FetchedBackups implements Extension {
         }
       };
 
-  /** The time of the last set or, if there is none yet, the time at which waiting began. */
+  /**
+   * The time of the last set or, if there is none yet, the time at which this node began to wait
+   * for one.
+   */
   private record Mark(boolean isFetched, Instant time) {}
 
   private final ActorSystem<?> system;
@@ -58,8 +62,8 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Returns the configured interval at which sets are fetched. It is not derived from past backups,
-   * because a job that has never succeeded must raise an alert too.
+   * Returns the configured interval at which sets are fetched. The interval is not derived from
+   * past backups, because a backup job that has never succeeded must raise an alert too.
    *
    * @throws OperatorException if the setting is wrong
    */
@@ -78,7 +82,8 @@ public final class FetchedBackups implements Extension {
   /**
    * Loads the stored time from the data directory. Blocks.
    *
-   * @param areExpected whether there is an {@link #interval}
+   * @param areExpected whether sets are expected, which is the case if an {@link #interval} is
+   *     configured
    */
   public synchronized void open(Storage dataDirectory, boolean areExpected) {
     directory = dataDirectory;
@@ -96,8 +101,9 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Records the time of a fetched set. Clocks can be wrong, so the time always replaces the stored
-   * one, and is capped at the present: a future time would delay the alert. Blocks.
+   * Records the time of a fetched set. Clocks can be wrong, so the new time replaces the stored one
+   * even if it is earlier. A time in the future is replaced by the present time, because it would
+   * delay the alert about missing backups. Blocks.
    */
   void fetched(Instant time) {
     Instant now = BackupDriver.now(system);
@@ -124,7 +130,10 @@ public final class FetchedBackups implements Extension {
     return last().map(this::secondsSince).orElse(Double.NaN);
   }
 
-  /** Returns how long this node has waited for its first set, or NaN if it does not wait. */
+  /**
+   * Returns how long this node has waited for its first set, or NaN if it already has one or
+   * expects none.
+   */
   public double awaitedSeconds() {
     return mark.filter(known -> !known.isFetched())
         .map(known -> secondsSince(known.time()))

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Selects and verifies backup files for a restore without a set. All methods block. */
+/**
+ * Selects and verifies single backup files, for a restore that does not use a {@link BackupSet}.
+ * All methods block.
+ */
 final class FileChoice {
   private FileChoice() {}
 
@@ -34,8 +37,8 @@ final class FileChoice {
   }
 
   /**
-   * Refuses a file for which this user lacks the permission. It may be intact, so a restore must
-   * not fall back to older data.
+   * Throws if this user lacks the permission to read a file. The file may be intact, so a restore
+   * must not skip it and fall back to older data.
    */
   static void requirePermission(Path file) {
     try {
@@ -44,7 +47,7 @@ final class FileChoice {
       throw OperatorException.refused(
           file + " cannot be read by this user. Run the command as root, or name another backup");
     } catch (IOException missingOrDamaged) {
-      // The caller reports that when it reads the file.
+      // The caller reports a missing or damaged file when it reads that file.
     }
   }
 
@@ -93,8 +96,9 @@ final class FileChoice {
   }
 
   /**
-   * Returns the backups of the latest incarnation. That incarnation must have replaced all others,
-   * and their backups must not be newer than its own.
+   * Returns the backups of the group's latest incarnation. A restore, a recovery or a new formation
+   * starts a new incarnation. The latest one must have replaced all the others, and none of their
+   * backups may be newer than any of its backups.
    *
    * @param ofName all backups with one group name, highest log position first
    */

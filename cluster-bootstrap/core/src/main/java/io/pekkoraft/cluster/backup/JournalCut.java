@@ -14,12 +14,12 @@ import org.apache.pekko.Done;
 
 /**
  * Begins a backup of each partition, so that together they form a consistent cut: if the backups
- * contain a write, they contain all writes that were confirmed before that one was proposed.
+ * contain a write W, they also contain all writes that were confirmed before W was proposed.
  *
  * <p>The cut takes two rounds. In the first, each partition begins a backup of committed entries.
- * In the second, each partition reports the index of a linearizable read. The cut is valid only if
- * each of these indexes is the last one in its partition's backup. In that case, all backups held
- * exactly the committed entries at the moment between the rounds.
+ * In the second, each partition reports the index of a linearizable read. The cut is valid only if,
+ * for each partition, this index equals the last index in the backup. In that case, all backups
+ * held exactly the committed entries at the moment between the rounds.
  *
  * <p>Under load this check would always fail, so the leaders pause ("hold") their writes meanwhile.
  * Consistency does not depend on the holds, on clocks, or on any process staying alive.
@@ -81,8 +81,8 @@ final class JournalCut {
   }
 
   /**
-   * Resumes the writes and waits for the begun snapshots, because a member writes only one at a
-   * time.
+   * Resumes the writes, and waits until the snapshots that this attempt has begun are written. The
+   * next attempt could not start earlier, because a member writes only one snapshot at a time.
    */
   private CompletionStage<Done> giveUp() {
     leaders.forEach(leader -> run.ask(Step.RELEASE, leader, attempt));

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Selects and verifies the backup set to restore from a directory. All methods block. */
+/**
+ * Selects and verifies the {@link BackupSet} to restore from a directory. The sets in a directory
+ * are numbered in the order in which they were begun. All methods block.
+ */
 public final class SetChoice {
   /**
    * Two sets that begin within this time of each other may be numbered out of order, for example
@@ -32,7 +35,7 @@ public final class SetChoice {
    * Returns the directory itself if it is a set, and otherwise the newest complete and intact set
    * in it. The result is empty if the directory contains no finished set.
    *
-   * @param groups the backups that are needed; empty for all
+   * @param groups the groups whose backups are needed; empty for all groups
    * @param passedOver receives the reason for each newer set that is skipped
    * @throws OperatorException if no set is usable, or if the choice is ambiguous
    */
@@ -110,8 +113,8 @@ public final class SetChoice {
   }
 
   /**
-   * Returns the complete sets that have later writes than the chosen set, although their numbers
-   * are not higher.
+   * Returns the complete sets that have later writes than the chosen set, although their sequence
+   * numbers are the same or lower.
    *
    * @throws OperatorException if such a set has a lower number, and began more than {@link
    *     #OVERLAP} before or after the chosen one
@@ -146,7 +149,10 @@ public final class SetChoice {
             });
   }
 
-  /** Keeps a restore from silently returning to an abandoned history, or ignoring newer data. */
+  /**
+   * Throws if restoring the chosen set would silently go back to an epoch that has been replaced,
+   * or would ignore a newer backup file.
+   */
   private static void requireLatestHistory(Path directory, BackupSet chosen, BackupSets sets)
       throws IOException {
     for (BackupSet other : sets.finished()) {

@@ -28,15 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the scheduled backup sets of an application that uses the journal. One process writes
- * them: the leader of the first partition that has a leader. The time of the last set is read from
- * the backup directory. Each check also surveys the processes, to verify that this set belongs to
- * the running journal.
+ * Writes the scheduled backup sets of an application that uses the journal. Only one process writes
+ * them: among the partitions that have a leader, the first one is taken, and its leader's process
+ * writes the sets. The time of the last set is read from the backup directory. The schedule checks
+ * periodically whether a set is due. Each check also asks the processes for their groups, to verify
+ * that the last set belongs to the running journal.
  */
 final class SetSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
 
-  /** The key of the sets in {@link BackupAge}. No group has this name. */
+  /** The name under which {@link BackupAge} tracks the age of the sets. No group has this name. */
   private static final String SETS = "";
 
   private final ActorSystem<?> system;
@@ -56,7 +57,8 @@ final class SetSchedule {
   private long pausedUntilNanos;
   private Duration pause = Duration.ZERO;
 
-  // These fields are guarded by this object, because a delay is reported while a check runs.
+  // These fields are guarded by this object's lock, because another thread reports that a check is
+  // taking too long while that check still runs.
   private String troubledGroup = "";
   private String reported = "";
   private @Nullable Attempt attempt;
@@ -87,7 +89,7 @@ final class SetSchedule {
     this.checking = BackupSchedule.checking(system);
   }
 
-  /** Begins a set if one is due, and this process has to write it. */
+  /** Begins a set if one is due and this process is responsible for writing it. */
   void look() {
     if (isLooking.compareAndSet(false, true)) {
       var unused =
@@ -96,7 +98,7 @@ final class SetSchedule {
               .whenComplete(
                   (done, failure) -> {
                     if (failure != null) {
-                      age.due(SETS, BackupDriver.now(system)); // so that the alert can fire
+                      age.due(SETS, BackupDriver.now(system)); // lets the age alert fire
                       LOG.debug("the backup schedule could not ask its own process", failure);
                     }
                     endAttempt();
@@ -147,7 +149,7 @@ final class SetSchedule {
           .filter(set -> !BackupSets.isManual(set.directory()) && survey.isOfThisJournal(set))
           .toList();
     } catch (IOException unreadable) {
-      return List.of(); // the driver reports it
+      return List.of(); // BackupDriver reports the error when it tries to write a set
     }
   }
 
@@ -205,7 +207,8 @@ final class SetSchedule {
     long now = TimeAndChance.of(system).monotonicNanos();
     long since = Objects.requireNonNullElse(failingSinceNanos, now);
     failingSinceNanos = since;
-    // An incomplete set is better than none, but not worth writing during an election.
+    // An incomplete set is better than none, but a partition may lack a leader only for the moment
+    // of an election. So such a set is accepted only after half an interval of failures.
     boolean acceptsIncomplete =
         sets.stream().noneMatch(this::isRecent)
             && survey.partitions().stream()

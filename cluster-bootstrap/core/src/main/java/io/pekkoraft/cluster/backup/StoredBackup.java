@@ -25,8 +25,8 @@ public record StoredBackup(Path file, BackupHeader header) {
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   /**
-   * Orders the backups of one incarnation by their last entry. The time only breaks ties, since
-   * clocks can be wrong and a member can be behind.
+   * Orders the backups from one epoch of a group by their last entry, highest first. The time only
+   * breaks ties, since clocks can be wrong and a member can be behind.
    */
   private static final Comparator<StoredBackup> FULLEST_FIRST =
       Comparator.comparing((StoredBackup one) -> one.header.last())

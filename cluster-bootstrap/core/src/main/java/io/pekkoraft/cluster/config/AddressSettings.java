@@ -25,8 +25,8 @@ public record AddressSettings(
    * The parameters of a Pekko Discovery lookup.
    *
    * @param method the discovery method; empty for the application's default
-   * @param portName empty for none
-   * @param protocol empty for none
+   * @param portName the name of the port to look up; empty for none
+   * @param protocol the protocol to look up; empty for none
    */
   public record Discovery(
       String method,

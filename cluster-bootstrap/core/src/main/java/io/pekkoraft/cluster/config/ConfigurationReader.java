@@ -63,7 +63,10 @@ public final class ConfigurationReader {
   private static final class Packaged {
     private static final ClassLoader LOADER = ConfigurationReader.class.getClassLoader();
 
-    /** Includes the test configuration, which sets a journal key even without the journal's jar. */
+    /**
+     * The keys that a configuration may set. They include those of the test configuration, which
+     * sets one of the journal's keys even if the journal's jar is missing.
+     */
     static final Config KNOWN_KEYS =
         ConfigFactory.defaultReference(LOADER)
             .withFallback(ConfigFactory.parseResources(LOADER, "pekko-raft-test.conf"));
@@ -107,7 +110,7 @@ public final class ConfigurationReader {
 
   /**
    * Caps the retry interval at the election timeout, because a founder that has lost its disk must
-   * learn of its existing group within that time.
+   * learn within that time that its group already exists.
    */
   private Duration askAgainAfter() {
     Duration wanted = config.getDuration("pekko-raft.formation.ask-again-after");

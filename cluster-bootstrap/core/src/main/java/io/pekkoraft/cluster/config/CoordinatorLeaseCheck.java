@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 public final class CoordinatorLeaseCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaseCheck.class);
 
-  /** Exists only if Sharding is on the class path. */
+  /** This setting exists only if Sharding is on the class path. */
   private static final String LEASE = "pekko.cluster.sharding.coordinator-singleton.use-lease";
 
   private CoordinatorLeaseCheck() {}

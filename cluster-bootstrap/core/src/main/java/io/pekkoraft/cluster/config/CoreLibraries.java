@@ -66,8 +66,8 @@ public final class CoreLibraries {
   }
 
   /**
-   * Warns of mixed versions, because Netty's modules call each other's internals. Many combinations
-   * work, so this is not an error.
+   * Warns if Netty's modules have different versions, because they call each other's internals.
+   * Many combinations work, so this is not an error.
    */
   private static void warnOfMixedNetty(ClassLoader loader) {
     Map<String, String> versions = new TreeMap<>();
@@ -80,7 +80,7 @@ public final class CoreLibraries {
       LoggerFactory.getLogger(Library.class)
           .warn(
               "Netty's modules have different versions, so connections of this library or of"
-                  + " another one may fail: {}. Import pekko-raft-bom or netty-bom. See \"Other"
+                  + " other libraries may fail: {}. Import pekko-raft-bom or netty-bom. See \"Other"
                   + " libraries\" in docs/setup.md.",
               versions);
     }

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements development mode ({@code pekko-raft-dev.conf}) where settings alone are not enough.
+ * Implements the parts of development mode ({@code pekko-raft-dev.conf}) that settings alone cannot
+ * provide.
  */
 public final class Development {
   private static final Logger LOG = LoggerFactory.getLogger(Development.class);
@@ -25,8 +26,8 @@ public final class Development {
   /**
    * Checks the settings for development mode. Call this before the data directory is opened.
    *
-   * @throws OperatorException unless this process is the only member. In this mode, each node forms
-   *     its own Cluster
+   * @throws OperatorException if this process is not the only member. Several members cannot work
+   *     together in this mode, because each node forms its own Cluster
    */
   public static void prepare(NodeConfiguration node) {
     Path directory = node.dataDirectory();
@@ -44,7 +45,8 @@ public final class Development {
   }
 
   /**
-   * Allows a data directory on a file system without POSIX support, as on Windows, with a warning.
+   * Allows the data directory to be on a file system without POSIX support, as on Windows. Logs a
+   * warning in that case.
    */
   public static void accept(Path directory) {
     if (!PosixSupport.isPresent(directory)) {

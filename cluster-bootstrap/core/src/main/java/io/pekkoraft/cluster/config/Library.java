@@ -8,13 +8,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a library on the class path is new enough. The check looks for a required class or
- * method, because a shaded jar has no version information. It initializes no class, and uses only
- * the API of SLF4J 1.7. A library that is missing altogether passes.
+ * method, because a shaded jar has no version information. It initializes no class. It logs only
+ * through the API of SLF4J 1.7, because SLF4J itself may be too old. A library that is missing
+ * altogether passes the check.
  *
  * @param name the library's name in build files
  * @param lowestVersion the first version that has the needed class or method
  * @param anyClass a class that all versions have
- * @param neededMethod a public method of the needed class without parameters, or null
+ * @param neededMethod the name of a public, parameterless method that the needed class must have,
+ *     or null
  */
 public record Library(
     String name,
@@ -26,7 +28,8 @@ public record Library(
   /**
    * Refuses a version with which the feature cannot work at all.
    *
-   * @param feature the subject of the message, in the singular
+   * @param feature the feature that needs the library, as a singular noun phrase that begins the
+   *     error message
    * @throws OperatorException naming the jar that was found and the version that is needed
    */
   public void require(String feature, ClassLoader loader) {
@@ -36,7 +39,9 @@ public record Library(
     }
   }
 
-  /** Like {@link #require}, but only warns. For a feature that the application may never use. */
+  /**
+   * Like {@link #require}, but only warns. Use it for a feature that the application may never use.
+   */
   public void recommend(String feature, ClassLoader loader) {
     problem(feature, loader).ifPresent(LoggerFactory.getLogger(Library.class)::warn);
   }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id this node's id; null if it is not configured
  * @param cluster the name of the cluster
- * @param dataDirectory the directory for durable state. A client stores nothing, and may have null
+ * @param dataDirectory the directory for durable state. It may be null for a client, which stores
+ *     nothing
  * @param members the nodes on which groups are formed
  * @param askAgainAfter the interval at which unanswered formation requests are resent
  * @param coordinationGroup the name of the group behind singletons and leases

@@ -34,7 +34,11 @@ public final class OpenRemoting {
         && !isLoopback(bound.isEmpty() ? canonicalHost : bound);
   }
 
-  /** Artery has just resolved the same host. Its placeholders stand for the local host. */
+  /**
+   * Whether the host is a loopback address. The lookup is cheap, because Artery has just resolved
+   * the same host. Artery's placeholders, such as {@code <getHostAddress>}, stand for the local
+   * host.
+   */
   private static boolean isLoopback(String host) {
     try {
       return (host.startsWith("<") ? InetAddress.getLocalHost() : InetAddress.getByName(host))

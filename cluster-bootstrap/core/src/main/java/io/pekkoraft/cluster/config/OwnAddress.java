@@ -104,8 +104,8 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Checks this process's address against the member list. If addresses are configured, this is the
-   * first check that detects two processes with one id.
+   * Checks this process's address against the member list. If addresses are configured, this check
+   * is the earliest point at which two processes with the same id are detected.
    *
    * @throws OperatorException if the id and the address of this process do not match the list
    */

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Logs the active persistence plugins and downing provider. Warns if an application includes one of
  * our configuration files, but overrides the plugins that the file selects.
  *
- * <p>A mix of plugins is not refused, because a rolling switch and applications with two journals
- * need it.
+ * <p>A mix of plugins is not refused, because applications need it while they switch plugins node
+ * by node, or if they use two journals.
  */
 public final class PluginReport {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReport.class);

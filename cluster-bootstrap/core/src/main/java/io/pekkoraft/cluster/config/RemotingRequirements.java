@@ -5,12 +5,12 @@ import io.pekkoraft.transport.RemotingCheck;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses settings of Artery with which members would lose messages. */
+/** Refuses Artery settings that would make members lose messages. */
 public final class RemotingRequirements {
   private RemotingRequirements() {}
 
   /**
-   * Checks the settings at startup, before this process promises to form any group.
+   * Checks the settings at startup, before this process takes part in forming any group.
    *
    * @throws OperatorException naming the key
    */

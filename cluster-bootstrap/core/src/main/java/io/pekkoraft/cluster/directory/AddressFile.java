@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * b = pekko://shop@10.0.0.2:2551
  * </pre>
  *
- * <p>It is only a hint: each address is verified by asking, so losing the file only costs time.
+ * <p>It is only a hint: each address is verified by asking the process there for its identity.
+ * Losing the file only costs time, because the addresses are discovered again.
  */
 public final class AddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(AddressFile.class);

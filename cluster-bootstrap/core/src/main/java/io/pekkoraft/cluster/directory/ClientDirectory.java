@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Checks the data directory of a client. A client may have one because it shares the members'
- * settings.
+ * Checks the data directory of a client. A client needs no data directory, but may have one
+ * configured because it shares the members' settings.
  */
 public final class ClientDirectory {
   private ClientDirectory() {}

@@ -36,10 +36,16 @@ public final class DataDirectory implements AutoCloseable {
 
   public static final String IDENTITY = "IDENTITY";
 
-  /** Prefix of a group's directory. A bare group name could clash with another file, or be "..". */
+  /**
+   * Prefix of a group's directory. Without it, a group name could clash with another file, or be
+   * "..".
+   */
   public static final String GROUP = "group-";
 
-  /** Prefix of a replaced member's directory. The group name and the incarnation follow. */
+  /**
+   * Prefix of a set-aside directory, which keeps the files of a member that was replaced. The group
+   * name and the incarnation follow the prefix.
+   */
   static final String SET_ASIDE = "set-aside-";
 
   /**
@@ -56,7 +62,10 @@ public final class DataDirectory implements AutoCloseable {
   private final LocalNode owner;
   private final LongSupplier random;
 
-  /** The current incarnation in each group whose first local member was replaced or deleted. */
+  /**
+   * The incarnation of the current local member, by group name. A group is listed only if its first
+   * local member was replaced or deleted; otherwise its member has the directory's incarnation.
+   */
   private final Map<String, Long> incarnations;
 
   /** The groups whose new member must not run yet, because its incarnation is not on disk. */
@@ -65,8 +74,8 @@ public final class DataDirectory implements AutoCloseable {
   private final Map<String, DeletionFile> deletions;
 
   /**
-   * The callbacks of {@link #beforeReplacing}, by group name. Each closes the files that stay open
-   * after its member has stopped.
+   * The callbacks of {@link #beforeReplacing}, by group name. Each callback closes the files that
+   * are still open after the group's member has stopped.
    */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
@@ -185,19 +194,21 @@ public final class DataDirectory implements AutoCloseable {
       unwritten.clear();
     }
     for (String deleted : List.copyOf(deletions.keySet())) {
-      if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
+      if (deleted.equalsIgnoreCase(name)) { // some disks ignore case in directory names
         removeDeletedFiles(deleted);
       }
     }
     if (deletions.containsKey(name) && !incarnations.containsKey(name)) {
-      // INCARNATIONS has lost the line. The deleted member must not run again.
+      // The INCARNATIONS file has lost this group's line. Draw a new incarnation, because the
+      // deleted member must not run again.
       incarnations.put(name, anotherIncarnation());
       IncarnationsFile.write(files, incarnations);
     }
     GroupDirectory found = part(name);
     if (found.hasReturned() && !found.isLater()) {
       // A replacement member has run here, but its incarnation is lost. The original incarnation
-      // must not be reused, so draw a new one. It has no log, so the member will rejoin.
+      // must not be reused, so draw a new one. The new incarnation has no log, so the member will
+      // rejoin its group.
       LOG.warn(
           "the data directory {} has lost the {} entry of '{}'", path, IncarnationsFile.NAME, name);
       incarnations.put(name, anotherIncarnation());
@@ -249,7 +260,10 @@ public final class DataDirectory implements AutoCloseable {
         && !setAside(name).isEmpty();
   }
 
-  /** Whether the member replaces one that lost its data, as opposed to one that was deleted. */
+  /**
+   * Whether the group's current member replaces an earlier member that lost its data. False if it
+   * is the first member, or if the earlier member was deleted.
+   */
   private boolean isLater(String name) {
     Long own = incarnations.get(name);
     DeletionFile deletion = deletions.get(name);
@@ -401,8 +415,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The name of a present or deleted group that differs only in case from this one. Null if there
-   * is none, or if this name has a directory of its own.
+   * Returns the name of an existing or deleted group that differs from {@code name} only in case.
+   * Returns null if there is no such group, or if {@code name} has a directory of its own.
    */
   private @Nullable String inOtherCase(String name) throws IOException {
     List<String> known = new ArrayList<>();
@@ -438,7 +452,8 @@ public final class DataDirectory implements AutoCloseable {
     if (deletion == null || !deletion.filesLeft()) {
       return;
     }
-    // Written again, because markDeleted may have failed and left the mark only in memory.
+    // Write the deletion file again, because markDeleted may have failed and recorded the deletion
+    // only in memory.
     deletion.write(files, name);
     // Change the incarnation first, so that the old member cannot start with partial data.
     incarnations.put(name, deletion.successor());
@@ -453,7 +468,7 @@ public final class DataDirectory implements AutoCloseable {
     store(name, new DeletionFile(deletion.successor(), false, deletion.logsLeft()));
   }
 
-  /** Returns the deletions whose logs may not be erased yet, by group name. */
+  /** Returns the deletions whose logs might still need to be erased, by group name. */
   public synchronized Map<String, DeletionFile> unfinishedDeletions() {
     Map<String, DeletionFile> unfinished = new TreeMap<>(deletions);
     unfinished.values().removeIf(deletion -> deletion.logsLeft().isEmpty());

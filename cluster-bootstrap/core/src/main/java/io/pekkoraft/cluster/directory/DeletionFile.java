@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param successor the incarnation of the next member that is started with this group name
  * @param filesLeft true until the group's directories are gone
- * @param logsLeft the incarnations of the deleted members whose logs may not be erased yet
+ * @param logsLeft the incarnations of the deleted members whose logs might still need to be erased
  */
 public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLeft) {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionFile.class);
@@ -35,10 +35,13 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   private static final Line FILES_LEFT = new Line("files", "left");
   private static final String PREFIX = "DELETED-";
 
-  /** Without a suffix, the file of group "a.new" would be the temporary file of group "a". */
+  /**
+   * Temporary files end in ".new". Without this suffix, the file of the group "a.new" would have
+   * the same name as the temporary file of the group "a".
+   */
   private static final String SUFFIX = ".txt";
 
-  /** Represents a damaged file, which only shows that the group was once deleted. */
+  /** Stands for a damaged file. All that such a file tells is that the group was once deleted. */
   private static final DeletionFile DAMAGED = new DeletionFile(0, false, List.of());
 
   /** Reads all deletion files, by group name. Blocks. */
@@ -71,8 +74,9 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   }
 
   /**
-   * Whether a log with this group's name certainly belongs to a deleted member. Such a log remains
-   * after an unfinished deletion, or in a damaged write-ahead log that was set aside.
+   * Whether a log with this group's name certainly belongs to a deleted member. Such a log can be
+   * left over from an unfinished deletion, or be part of a damaged write-ahead log that was set
+   * aside.
    *
    * @param present incarnation of the group's present member in this directory
    */

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Replaces a data directory with a new one, which cannot be used until it is complete. The old
- * directory is kept next to the new one. If it cannot be renamed, its content is kept in a
- * subdirectory.
+ * directory is kept next to the new one. If the old directory cannot be renamed, its content is
+ * moved into a subdirectory instead.
  */
 public final class DirectoryRewrite {
   private static final String UNFINISHED = ".anew";
@@ -83,7 +83,8 @@ public final class DirectoryRewrite {
 
   /**
    * @param directory the target directory, which need not exist
-   * @throws OperatorException if its disk lacks the space for the states and one log segment
+   * @throws OperatorException if its disk lacks the space for the groups' states and one log
+   *     segment
    */
   public static void requireRoom(Path directory, long stateBytes) throws IOException {
     long bytes = stateBytes + OfflineLog.SEGMENT_SIZE;
@@ -124,7 +125,8 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * Empties the directory of an interrupted attempt. The mark goes last, so this can be repeated.
+   * Empties the directory of an interrupted attempt. The marker file is deleted last, so this
+   * method can be repeated after a crash.
    */
   private static void discard(Path unfinished) throws IOException {
     try (DirectoryStorage locked = DirectoryStorage.openExistingForRepair(unfinished);

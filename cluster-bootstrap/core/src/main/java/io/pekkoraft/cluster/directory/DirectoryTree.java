@@ -40,7 +40,10 @@ public final class DirectoryTree {
     Files.deleteIfExists(path);
   }
 
-  /** Deletes only the files, because other storage providers cannot remove directories. */
+  /**
+   * Deletes the files of a tree and leaves its directories, because only the storage provider for
+   * the local file system can remove directories.
+   */
   private static void empty(StorageProvider provider, Path directory) throws IOException {
     try (Storage files = provider.open(directory)) {
       for (String child : provider.directories(directory)) {

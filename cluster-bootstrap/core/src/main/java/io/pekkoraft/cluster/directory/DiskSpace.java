@@ -12,9 +12,10 @@ import org.slf4j.LoggerFactory;
  * Detects when the volume of a node's data directory is low on space. Thread-safe. The methods
  * query the file system, and may block.
  *
- * <p>The disk is low when its free space falls below the reserve plus a margin. The margin is the
- * larger of 10% of the volume and the space needed to purge the replicated journal, capped by
- * {@code free-space-margin}. To avoid flapping, the margin is 25% larger while the disk is low.
+ * <p>The disk is low when its free space falls below {@code free-space-reserve} plus a margin. The
+ * margin is 10% of the volume or the space needed to purge deleted data from the replicated
+ * journal, whichever is larger. The setting {@code free-space-margin} caps it. To avoid flapping,
+ * the resulting margin is increased by 25% while the disk is low.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);

@@ -15,8 +15,8 @@ final class FileOwner {
   private FileOwner() {}
 
   /**
-   * Gives a tree the owner and group of a data directory, if that directory exists. Symbolic links
-   * are not followed. Blocks.
+   * Changes the owner and group of all files in a tree to those of a data directory, if that
+   * directory exists. Symbolic links are not followed. Blocks.
    */
   static void copy(Path dataDirectory, Path tree) throws IOException {
     if (PosixSupport.isPresent(dataDirectory) && Files.exists(dataDirectory)) {
@@ -28,7 +28,8 @@ final class FileOwner {
     PosixFileAttributeView view =
         Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     PosixFileAttributes present = view.readAttributes();
-    // A directory comes after its content, so that the new owner cannot exchange files meanwhile.
+    // Change a directory's owner after that of its content, so that the new owner cannot swap files
+    // in it while they are being visited.
     if (present.isDirectory()) {
       try (DirectoryStream<Path> children =
           Files.newDirectoryStream(file, child -> !child.endsWith(LocalDirectory.LOST_AND_FOUND))) {
@@ -42,8 +43,8 @@ final class FileOwner {
         view.setOwner(wanted.owner());
         view.setGroup(wanted.group());
       } catch (FileSystemException notRoot) {
-        // Only root may give files away. Other users write to a volume that they share by its
-        // group.
+        // Only root may change a file's owner. Any other user can write here only through the
+        // volume's group permissions, which the node's user shares, so the owner need not change.
       }
     }
   }

@@ -57,7 +57,8 @@ public final class GroupDirectory {
       boolean isNew = !provider.directories(path).contains(SNAPSHOTS);
       boolean marked = files.list().contains(STARTED);
       if (marked) {
-        // The process that created the mark may have been killed before it was durable.
+        // The process that created the marker file may have been killed before the file was
+        // durable.
         files.syncDirectory();
       }
       // A snapshot also proves that a member has run, in case the marker was lost with the log.
@@ -84,7 +85,10 @@ public final class GroupDirectory {
     return history.later();
   }
 
-  /** Whether this may be the group's first member here. If so, the group may not exist yet. */
+  /**
+   * Whether this member may be the group's first one in this data directory. If so, the group may
+   * not exist yet.
+   */
   public boolean mayBeFirst() {
     return history.first();
   }
@@ -112,7 +116,10 @@ public final class GroupDirectory {
     return started;
   }
 
-  /** Whether a replacement member has run here, even if INCARNATIONS no longer lists it. */
+  /**
+   * Whether a replacement member has run here, even if the {@link IncarnationsFile} no longer lists
+   * that member.
+   */
   boolean hasReturned() {
     return returned;
   }

@@ -48,7 +48,8 @@ public final class GrowthMark {
   /**
    * Creates or deletes the marker. Blocks.
    *
-   * @param hasGrown evaluated under the lock, so that the order of concurrent calls does not matter
+   * @param hasGrown tells whether the group has other voters. It is evaluated under the lock, so
+   *     that the order of concurrent calls does not matter
    */
   public synchronized void update(BooleanSupplier hasGrown) {
     boolean wanted = hasGrown.getAsBoolean();

@@ -51,7 +51,7 @@ public final class IdentityFile {
     boolean witness = lines.size() == LINES + 1 && lines.get(LINES).equals(WITNESS);
     if (lines.size() != LINES && !witness) {
       throw new IllegalArgumentException(
-          "it has " + (lines.size() + 1) + " lines, not " + (LINES + 1)); // with the heading
+          "it has " + (lines.size() + 1) + " lines, not " + (LINES + 1)); // + 1 for the heading
     }
     return new LocalNode(
         NameRules.check("cluster name", lines.get(0).withKey("cluster").value()),

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The INCARNATIONS file of a data directory. It stores the current incarnation for each group in
- * which this node's first member was replaced or deleted.
+ * The INCARNATIONS file of a data directory. A member normally has the incarnation of its data
+ * directory, but one that follows a replaced or deleted member gets a new incarnation. This file
+ * stores those new incarnations, by group name.
  *
  * <pre>
  * pekko-raft incarnations, format 1

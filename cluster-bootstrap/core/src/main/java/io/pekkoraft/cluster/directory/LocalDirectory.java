@@ -40,7 +40,7 @@ public final class LocalDirectory {
           StoreDirectories.JOURNAL,
           StoreDirectories.DESCRIPTORS);
 
-  /** Exists in the root of a new file system. */
+  /** A directory that exists in the root of every new file system. */
   static final String LOST_AND_FOUND = "lost+found";
 
   /** The files that may exist before IDENTITY has been written. */
@@ -102,9 +102,9 @@ public final class LocalDirectory {
   }
 
   /**
-   * Restricts the directory to its owner. That fails if another user owns it, as with a volume
-   * shared through a Unix group. Such a directory is accepted if users outside the group cannot
-   * read or change its content.
+   * Restricts the directory to its owner. That fails if the owner is not the user of this process,
+   * as with a volume shared through a Unix group. Such a directory is accepted if users outside the
+   * group cannot read or change its content.
    */
   private static void restrictPermissions(Path directory) throws IOException {
     try {
@@ -197,7 +197,10 @@ public final class LocalDirectory {
     return walked.normalize();
   }
 
-  /** Whether the directory contains a group. If so, a missing IDENTITY file has been lost. */
+  /**
+   * Whether the directory contains a group. If it does and has no IDENTITY file, that file has been
+   * lost: the directory is not new.
+   */
   private static boolean hasGroup(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

@@ -29,20 +29,21 @@ import org.slf4j.LoggerFactory;
  * The owner of a data directory and the incarnations of its members, as read from the files
  * IDENTITY and INCARNATIONS.
  *
- * <p>If either file is damaged or lost, each group gets a new incarnation, which has no log. Each
- * member then detects the missing log, and rejoins its group like any member that has lost its
- * data.
+ * <p>If either file is damaged or lost, this node's member of each group gets a new incarnation,
+ * and that incarnation has no log. Each member then detects the missing log, and rejoins its group
+ * like any member that has lost its data.
  *
- * @param incarnations the current incarnation in each group whose first local member was replaced
+ * @param incarnations the incarnation of the current local member, by group name. A group is listed
+ *     only if its first local member was replaced or deleted
  */
 public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
-  /** The limit for reading a damaged file. Valid files are smaller. */
+  /** The maximum number of bytes to read from a damaged file. Valid files are smaller. */
   private static final int MAX_BYTES = 1 << 20;
 
   /**
-   * The node that opens a directory.
+   * Describes the node that opens a directory and claims to own it.
    *
    * @param witness whether the node is a witness. This cannot change once the directory exists
    * @param comesBack whether the node rejoins automatically after it has lost data
@@ -76,7 +77,8 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
         DurableText.replace(files, IDENTITY, IdentityFile.write(fresh));
         return new Ownership(fresh, new TreeMap<>());
       }
-      // The previous process may have been killed before its rename of a file was durable.
+      // The previous process may have been killed after it renamed a file, but before the rename
+      // was durable.
       files.syncDirectory();
       LocalNode owner =
           files.list().contains(IDENTITY) ? parse(IDENTITY, IdentityFile::read) : null;
@@ -193,7 +195,8 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
 
     /**
      * Checks the owner of a directory without a valid IDENTITY file. The owner is read from the
-     * write-ahead log or, if that is unavailable, from the remains of the file.
+     * write-ahead log or, if the log is unavailable, from the readable parts of the damaged
+     * IDENTITY file.
      */
     private void requireOwnRemains() throws IOException {
       List<LogOwner> owners = ownersOfLog();

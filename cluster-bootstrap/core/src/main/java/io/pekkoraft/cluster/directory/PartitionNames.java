@@ -24,8 +24,10 @@ public record PartitionNames(String whole, int count) {
   }
 
   /**
-   * Returns the partitions that are missing from the given groups, although a sibling is present.
-   * Partitions are numbered from 0, so a series that includes {@code NAME-N-of-N} is ignored.
+   * Returns the partitions that are missing from the given groups, although another partition of
+   * the same state is present. Partitions are numbered from 0, so {@code NAME-4-of-4} cannot be
+   * one. If such a group is present, the other groups named {@code NAME-i-of-4} are not treated as
+   * partitions either.
    */
   public static List<String> missingSiblings(Collection<String> groups) {
     return groups.stream()

@@ -5,9 +5,9 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * The marker files of a data directory that a restore or a recovery has written. The first stays
- * until the node has reached the other nodes. The second is added if the groups that it would
- * replace are still running there. All methods block.
+ * The marker files of a data directory that a restore or a recovery has written. The file RESTORED
+ * stays until this node has reached the other nodes. The file REFUSED is added if those nodes still
+ * run the groups that the restored or recovered ones would replace. All methods block.
  */
 public final class RestoreMark {
   public static final String NAME = "RESTORED";
@@ -48,8 +48,9 @@ public final class RestoreMark {
   }
 
   /**
-   * Refuses all later starts. A supervisor would otherwise restart the node until the others happen
-   * to be away. If the operator deletes the refusal, the node asks again.
+   * Refuses all later starts. Otherwise a supervisor would keep restarting the node, and a start
+   * would succeed as soon as the other nodes happen to be unreachable. If the operator deletes the
+   * file REFUSED, the next start asks the other nodes again whether they still run the groups.
    */
   public void refuse() throws IOException {
     files.create(REFUSED).close();

@@ -11,16 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SESSIONS file of a data directory, which lists this node's recent sessions, oldest first.
+ * The SESSIONS file of a data directory, which lists this node's recent sessions with the
+ * coordination group, oldest first.
  *
  * <pre>
  * pekko-raft sessions, format 1
  * pekko://shop@10.0.0.1:2551 = 5f3c1d0a77e2b941
  * </pre>
  *
- * <p>Only one process at a time can hold the directory and the address. So when a session begins,
- * all earlier sessions with the same address have ended, and their leases can be released before
- * they expire. A session with another address may still be running on a copy of the directory.
+ * <p>Each line has the address and the boot id of a session's process. Only one process at a time
+ * can use both this directory and a given address. So when a session begins, all earlier sessions
+ * with the same address have ended, and their leases can be released before they expire. A session
+ * with another address may still be running on a copy of the directory.
  */
 public final class SessionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);
@@ -42,7 +44,7 @@ public final class SessionsFile {
   /**
    * Records the start of a session. Blocks.
    *
-   * @return the boot ids of earlier sessions with the same name, all of which have ended
+   * @return the boot ids of earlier sessions with the same address, all of which have ended
    */
   public List<Long> begin(SessionId session) {
     List<SessionId> earlier = read();

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * content comes from the subdirectory {@link #NEW}, and the old content is moved to another
  * subdirectory.
  *
- * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the existing
- * names show which step is next. A node or tool that opens the directory finishes an interrupted
- * exchange first, so it never sees a mix of old and new files. All methods block.
+ * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the names of
+ * the existing subdirectories show which step is next. A node or tool that opens the directory
+ * finishes an interrupted exchange first, so it never sees a mix of old and new files. All methods
+ * block.
  */
 public final class VolumeSwap {
   static final String NEW = "anew";
@@ -26,7 +27,7 @@ public final class VolumeSwap {
   /** Collects the old content, and is then renamed to {@code kept-N}. */
   static final String LEAVING = "anew.leaving";
 
-  /** The name of {@link #NEW} once all old content has been moved away. */
+  /** The name to which {@link #NEW} is renamed once all old content has been moved away. */
   static final String ARRIVING = "anew.arriving";
 
   private static final Pattern OWN = Pattern.compile("anew(\\.leaving|\\.arriving)?|kept-\\d+");
@@ -48,7 +49,7 @@ public final class VolumeSwap {
    */
   static void exchange(Path directory) throws IOException {
     DirectoryStorage.createDirectory(directory.resolve(LEAVING));
-    FileOwner.copy(directory, directory.resolve(LEAVING)); // the node may have to finish
+    FileOwner.copy(directory, directory.resolve(LEAVING)); // lets the node resume the exchange
     finish(directory);
   }
 
@@ -67,8 +68,8 @@ public final class VolumeSwap {
   }
 
   /**
-   * Finishes the exchange. It is already committed, so an error must not suggest that nothing
-   * changed.
+   * Finishes the exchange. The exchange is already committed, so an error message must say that it
+   * has begun and will be completed.
    */
   private static void finish(Path directory) throws IOException {
     try {

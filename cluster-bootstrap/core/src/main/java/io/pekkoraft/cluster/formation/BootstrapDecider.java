@@ -22,17 +22,19 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for forming a group, as a pure function of a node's stored state and the statements
- * that it has received.
+ * The rules for forming a group, as a pure function of a node's stored state and the {@link
+ * Statement}s in which the other nodes have reported their progress.
  *
- * <p>The coordinator makes a proposal once all listed nodes have reported the same member list.
- * Each node durably accepts ("promises") at most one proposal. The group exists when all its
- * members have promised. So overlapping lists can never form two groups, despite restarts and lost,
- * duplicated or delayed messages. A majority would not suffice, because a node with a wiped disk
- * could then help to form a second group.
+ * <p>The coordinator, which is the listed node with the smallest id, proposes the group once all
+ * listed nodes have reported the same member list. Each node durably accepts ("promises") at most
+ * one proposal. The group exists when all its members have promised. So overlapping lists can never
+ * form two groups, despite restarts and lost, duplicated or delayed messages. The promises of a
+ * majority would not suffice, because a node with a wiped disk could then help to form a second
+ * group.
  *
- * <p>A founder trusts an unknown process only if that process's group has had a member at the
- * founder's address. Otherwise the process may belong to another cluster with the same names.
+ * <p>A process that a founder does not know may report that the group already exists. The founder
+ * believes this only if the reported group has, or once had, a member at the founder's address.
+ * Otherwise the process may belong to another cluster with the same cluster name and group name.
  */
 @InternalApi
 public final class BootstrapDecider {
@@ -110,7 +112,7 @@ public final class BootstrapDecider {
   }
 
   private static String exists(Proposal formed, NodeId teller) {
-    return "the group '%s' of the cluster '%s' exists already, says '%s': it was formed by %s as %s. "
+    return "the group '%s' of the cluster '%s' exists already, according to '%s': it was formed by %s as %s. "
         .formatted(
             formed.group().group(),
             formed.group().cluster(),
@@ -120,9 +122,10 @@ public final class BootstrapDecider {
   }
 
   /**
-   * Handles a node that has promised a different group than the existing one. This can happen to a
-   * founder that has lost its disk and has not heard of the existing group yet. It has cast no vote
-   * since the loss, so it can rejoin like any member that has lost its data.
+   * Handles a node that has promised to form one group, while a different group of that name
+   * already exists. This can happen to a founder that has lost its disk and has not heard of the
+   * existing group yet. It has cast no vote since the loss, so it can rejoin like any member that
+   * has lost its data.
    */
   private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
     String promised =
@@ -162,14 +165,17 @@ public final class BootstrapDecider {
             + self.node()
             + "' is a member of it with another data directory (incarnation "
             + hex(admitted.incarnation())
-            + "; here is "
+            + "; this node now has "
             + hex(self.incarnation())
             + ", a new or wiped one). It cannot take part without its old data, because"
             + " confirmed writes could be lost.",
         true);
   }
 
-  /** Decides for a node that has promised: it waits until all others have promised the same. */
+  /**
+   * Decides for a node that has promised a proposal. The node waits until all other members have
+   * promised the same proposal.
+   */
   private Decision promised(Proposal own, Map<NodeId, Statement> heard) {
     List<String> waitingFor = new ArrayList<>();
     for (Member member : own.configuration().members()) {
@@ -295,13 +301,15 @@ public final class BootstrapDecider {
     if (!proposal.admits(self.node(), self.incarnation())) {
       return otherDirectory(self.node(), self.incarnation(), proposal);
     }
-    // A promise that includes this node is normal once the coordinator has proposed.
+    // The other node has promised a proposal that includes this node. That is normal once the
+    // coordinator has proposed. But if this node is the coordinator, it must have lost its own
+    // proposal.
     return self.node().equals(list.coordinator())
         ? "'"
             + id
             + "' has promised "
             + groupOf(statement)
-            + ", which this node proposed and has lost: put its journal back"
+            + ", which this node proposed and has lost: put this node's journal back"
         : null;
   }
 
