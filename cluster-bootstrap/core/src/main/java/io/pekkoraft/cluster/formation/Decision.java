@@ -10,16 +10,16 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface Decision {
 
   /**
-   * Ask the others again.
+   * Ask the other nodes again.
    *
-   * @param waitingFor a human-readable line for each obstacle
+   * @param waitingFor the reasons why this node still waits, each as a human-readable line
    */
   record KeepProbing(List<String> waitingFor) implements Decision {}
 
-  /** Make this promise durable, then tell the others. */
+  /** Store a promise to form the proposed group and no other, then tell the other founders. */
   record Promise(Proposal proposal) implements Decision {}
 
-  /** Record that the group exists, then tell the others. */
+  /** Record that the group exists, then tell the other founders. */
   record Form(Proposal proposal) implements Decision {}
 
   /**
@@ -33,8 +33,8 @@ public sealed interface Decision {
    * This node cannot take part in its current state, and retrying would not help.
    *
    * @param reason a message that tells the operator what is wrong and what to do
-   * @param hasLost true if the node was a member and has lost its data, so that it can rejoin as a
-   *     new member
+   * @param hasLost true if the node was a member and has lost its data. It can then rejoin as a new
+   *     member
    */
   record Refuse(String reason, boolean hasLost) implements Decision {
     Refuse(String reason) {

@@ -46,7 +46,7 @@ public final class Formation {
     ASK,
     /** The wait for answers about an existing group has ended. */
     ANSWERS_DUE,
-    /** The start rules have to be evaluated again. */
+    /** {@link StartRule} has to be evaluated again. */
     DECIDE,
     /** The member's log has been initialized. */
     RECORD_STARTED,
@@ -76,7 +76,7 @@ public final class Formation {
   /** An answer to send to a node that wants to join. */
   record Answer(Member newcomer, String text, boolean isFinal) implements Command {}
 
-  /** The shared log was damaged, and events of the formation may be lost. */
+  /** The process's write-ahead log was damaged, and events of the formation may be lost. */
   record EventsLost(RuntimeException cause) implements Command {}
 
   /** Tells {@link FormationSupervisor} to restart the formation for a replacement member. */
@@ -89,16 +89,17 @@ public final class Formation {
    * @param address the Artery address of this node
    * @param list the configured members, including this node
    * @param book the addresses of the other nodes
-   * @param drawnIncarnation a random number; see {@link BootstrapDecider}
+   * @param drawnIncarnation a random number that becomes the group's incarnation if this node
+   *     proposes the group
    * @param facts the facts that are known before the stored events are replayed
    * @param journalPlugin the configuration path of the plugin that also stores the member's log
    * @param askAgainAfter the interval between two rounds of requests
    * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
    *     of this name has used the journal
-   * @param hasNamedFounders true if the list comes from the application, so that the address book
-   *     may lack a founder
-   * @param takesTurns true if the group's starts and requests are paced together with those of
-   *     other groups
+   * @param hasNamedFounders true if the application has named the founders. The address book may
+   *     then lack some of them
+   * @param takesTurns true if the group's start and its requests must wait in a queue with those of
+   *     the process's other groups
    * @param autopilot decides whether a joining node becomes a voter
    * @param former the removed members that this process knows of
    */
@@ -179,8 +180,8 @@ public final class Formation {
   }
 
   /**
-   * Permits the founders to form the group. This member ignores the permission unless it names the
-   * member's id and current incarnation.
+   * Permits the founders to form the group. This member ignores the call unless {@code founders}
+   * contains its id and current incarnation.
    */
   public void permit(Configuration founders) {
     tell(new Permission(founders));
@@ -216,7 +217,10 @@ public final class Formation {
     tell(new LeaderChanged(leader, term));
   }
 
-  /** Reports that the member is asleep. The absent members can start or stop without waking it. */
+  /**
+   * Reports that the member is asleep, because its idle group has stopped its heartbeats. The
+   * members in {@code absent} can start or stop without waking it.
+   */
   public void fellAsleep(List<NodeId> absent) {
     sleep.fellAsleep(absent);
   }
@@ -228,8 +232,8 @@ public final class Formation {
 
   /**
    * Reports a message from a member of another group with the same name. If this group has replaced
-   * the sender's group, the sender is told so. It would not find out by itself, because a member
-   * that has a leader does not ask other nodes about its group.
+   * the sender's group, the sender is told so. The sender would not find out by itself, because a
+   * member that has a leader does not ask other nodes about its group.
    */
   public void heardOther(NodeId member, GroupIdentity group) {
     tell(new OtherGroupSeen(member, group));

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores each {@link FormationEvent} of a member before any other node hears of it. {@link
- * StartProcedure} and {@link JoinProgress} produce the events, and {@link MemberDiscovery} and
- * {@link GroupConflicts} do the work that needs none. The actor lives as long as the member,
+ * StartProcedure} and {@link JoinProgress} produce the events, while {@link MemberDiscovery} and
+ * {@link GroupConflicts} do the work that stores no event. The actor lives as long as the member,
  * because other nodes may still be forming or joining the group.
  */
 @InternalApi
@@ -92,8 +92,8 @@ public final class FormationActor
   }
 
   /**
-   * @param mayRun whether the member of this group may run now; if not, the actor is told later to
-   *     decide again
+   * @param mayRun tests whether the local member of the given group may start now. If not, the
+   *     actor is told later to decide again
    */
   static Behavior<Command> create(
       Settings settings,
@@ -134,8 +134,8 @@ public final class FormationActor
   }
 
   /**
-   * Given the persistence id of a log, returns its formation's ids with and without the
-   * incarnation.
+   * Given the persistence id of a member's log, returns the two ids that its formation events may
+   * have: with and without the incarnation.
    */
   public static List<String> persistenceIdsBeside(String log) {
     return List.of(log + FORMATION, log.replaceFirst("#.*", "") + FORMATION);

@@ -7,10 +7,13 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public sealed interface FormationEvent {
 
-  /** The node will form this group and never another. The coordinator's promise is the proposal. */
+  /**
+   * The node has promised to form this group and never another. The founder with the smallest id
+   * promises first, and thereby proposes the group to the others.
+   */
   record Promised(Proposal proposal) implements FormationEvent {}
 
-  /** All members have promised: the group exists. */
+  /** All founders have promised, so the group exists. */
   record Formed(Proposal proposal) implements FormationEvent {}
 
   /** The member's log was initialized. From now on, an empty log means data loss. */

@@ -17,10 +17,13 @@ public interface FormationListener {
   /** Called when the decision of {@link StartRule} changes, before the decision is carried out. */
   void starts(Start start);
 
-  /** Called when the obstacles to forming the group change. */
+  /** Called when the reasons why the group cannot be formed yet have changed. */
   void waitingFor(List<String> obstacles);
 
-  /** Called while the node looks for an existing group, whenever the obstacles change. */
+  /**
+   * Called while the node looks for an existing group, whenever the reasons why it cannot join yet
+   * have changed.
+   */
   void lookingForGroup(List<String> obstacles);
 
   /**
@@ -34,7 +37,8 @@ public interface FormationListener {
   /**
    * Called once, when the group is known to exist and the member can start.
    *
-   * @param mayFound true if the node's log may still be empty
+   * @param mayFound true if the node's log may still be empty. If false, an empty log means data
+   *     loss
    */
   void formed(Proposal proposal, boolean mayFound);
 
@@ -48,16 +52,19 @@ public interface FormationListener {
   /**
    * Called if this node was a member and has lost its data.
    *
-   * @param member the affected identity. The node may already have rejoined with a new one
+   * @param member the identity that has lost its data. The node may already have rejoined with a
+   *     new identity
    */
   void lost(Identity member, String reason);
 
-  /** Called at most once, if the group was recovered without this member, which must then stop. */
+  /**
+   * Called at most once, if the group was recovered without this member. The member must then stop.
+   */
   void replaced(String reason);
 
   /**
-   * Called if this node lists only itself, but another group with the same name has it as a member.
-   * The call is repeated for each report from that group.
+   * Called if this node's settings list no other member, but another group with the same name has
+   * this node as a member. The call is repeated for each report from that group.
    *
    * @param members the other group's configuration, according to the sender
    * @param formedByThisProcess true if this node's own group did not exist when the process started
@@ -68,10 +75,13 @@ public interface FormationListener {
   /** Called at most once, if the member starts before its admission is final. */
   void isJoining();
 
-  /** Called when the member has its intended role, and again after later membership changes. */
+  /**
+   * Called when the member has become the voter or learner that it is meant to be, and again after
+   * later membership changes.
+   */
   void isMember();
 
-  /** Called with the leader's reason why this joining node is not a voter yet. */
+  /** Called when the leader explains why this joining node is not a voter yet. */
   void joinAnswered(String answer, boolean isFinal);
 
   /** Called if the formation's events cannot be read or written. No further calls follow. */

@@ -6,7 +6,7 @@ package io.pekkoraft.cluster.formation;
  */
 final class FormationPhase {
   private enum Phase {
-    /** The listener has not been told yet whether the member can start. */
+    /** The {@link FormationListener} has not been told yet whether the member can start. */
     DECIDING,
     /** The listener has been told. The actor goes on answering other nodes. */
     DECIDED,

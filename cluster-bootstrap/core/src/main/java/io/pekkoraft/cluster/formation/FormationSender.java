@@ -21,7 +21,10 @@ final class FormationSender {
   private final Pacer.Turn turnToCheck;
   private boolean hasAsked;
 
-  /** The connected processes outside the address book that have been asked for the group. */
+  /**
+   * The processes that have been asked about the group, and are connected to this one but not in
+   * the address book.
+   */
   private Set<String> askedStrangers = Set.of();
 
   /**
@@ -43,8 +46,9 @@ final class FormationSender {
   }
 
   /**
-   * Whether the pacer allows a round of requests now. If not, the pacer notifies the actor later.
-   * The first round is always allowed, because the group's start was already paced.
+   * Whether the {@link Pacer} allows a round of requests now. If not, it notifies the actor later.
+   * The first round is always allowed, because the group has already waited for a pacer before its
+   * start.
    *
    * @param enters true if this node is forming or joining the group
    */
@@ -73,7 +77,7 @@ final class FormationSender {
     if (takeTurn(true)) {
       tellAll(founders, state, true);
       if (state.step() == FormationState.Step.NEW) {
-        // Nodes that do not know this process do not receive its statements.
+        // Statements go only to the listed founders, so other nodes need a separate request.
         askForMembers(state);
       }
     }
@@ -102,15 +106,18 @@ final class FormationSender {
 
   /**
    * Asks the connected processes that are not in the address book. The members of an existing group
-   * connect to this process even if its settings do not list them. But such processes could belong
-   * to another cluster, so this request never asks for admission.
+   * connect to this process even if its settings do not list them. But a connected process could
+   * also belong to another cluster, so this request never asks for admission.
    */
   private void askStrangers() {
     askedStrangers = strangers();
     askForMembers(FormationState.INITIAL, askedStrangers);
   }
 
-  /** Makes sure that all processes which are connected now have been asked. */
+  /**
+   * Asks the connected processes that have not been asked yet, and begins the wait for their
+   * answers.
+   */
   void beginTimeToAnswer() {
     if (!askedStrangers.containsAll(strangers())) {
       askStrangers();
@@ -148,8 +155,8 @@ final class FormationSender {
 
   /**
    * Returns the address from which a message must come to be accepted. That is normally the
-   * sender's entry in the address book. Unknown nodes may send from their own address, so that they
-   * can be told why they are not members.
+   * sender's entry in the address book. For an unknown node it is the address that the message
+   * states, so that the node can be told why it is not a member.
    */
   static @Nullable String speaker(FormationMessage message, Settings settings) {
     if (message instanceof MembersRequest request) {

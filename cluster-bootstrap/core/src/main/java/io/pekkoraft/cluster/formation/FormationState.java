@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's progress in forming or joining its group, built from its {@link FormationEvent}s.
  *
- * @param proposal the promised or formed group; null only in {@link Step#NEW}
+ * @param proposal the group that the node has promised to form, has formed or joins; null only in
+ *     {@link Step#NEW}
  */
 @InternalApi
 public record FormationState(Step step, @Nullable Proposal proposal) {
@@ -85,8 +86,8 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
   }
 
   /**
-   * @throws IllegalStateException if the event is invalid in this state. A node promises only once,
-   *     and forms only the group that it has promised
+   * @throws IllegalStateException if the event is invalid in this state. A node promises to form a
+   *     group only once, and never forms any other group
    */
   public FormationState apply(FormationEvent event) {
     if (event instanceof Promised promised && step == Step.NEW) {

@@ -19,10 +19,11 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parent of the {@link FormationActor}. It runs at the well-known path and forwards messages to
- * its child. When the node rejoins as a new member, it starts a new child with another persistence
- * id. It reports a child that stops unexpectedly, for example after a failed write. The {@link
- * Pacer} for starts may delay the first child.
+ * The parent of the {@link FormationActor}. It runs at the path to which other nodes send, and
+ * forwards messages to its child. When the node rejoins as a new member, it starts a new child with
+ * another persistence id. It reports a child that stops unexpectedly, for example after a failed
+ * write. A {@link Pacer} may delay the first child, so that the groups of a process do not all
+ * start at once.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
@@ -50,8 +51,9 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    // A member that has joined may urgently have to contact a sole founder that has lost its disk.
-    // Only the stored events show whether the group has a sole founder, so they are read at once.
+    // A node that founded the group alone forms a second group if it loses its disk. A member that
+    // joined later must then contact it urgently. Only the stored events show whether the group has
+    // such a founder, so they are read without waiting for the pacer.
     boolean mayHaveJoined = settings.facts().has(Fact.JOINS) && settings.facts().has(Fact.HAS_RUN);
     if (settings.takesTurns() && mayHaveJoined) {
       start(settings, group -> group.hasSoleFounder() || turn.take());
@@ -124,7 +126,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
       start(queued);
     }
     ActorRef<Command> to = present;
-    // While recovery waits for disk space, resent messages would pile up in the child's stash.
+    // While the child's recovery waits for disk space, resent messages would pile up in its stash.
     boolean isDropped = command instanceof FormationMessage && logs.waitsForRoom();
     if (to != null && next == null && !isDropped) {
       to.tell(command);

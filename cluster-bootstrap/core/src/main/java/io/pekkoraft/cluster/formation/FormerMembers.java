@@ -31,13 +31,17 @@ public final class FormerMembers {
   }
 
   /**
-   * Records committed members only, so that a truncated admission is not mistaken for a removal.
+   * Records the members of a committed configuration. An uncommitted admission may be truncated
+   * from the log, and would then look like a removal.
    */
   public void committed(Configuration members) {
     members.members().forEach(one -> admitted.add(new Directory(one.id(), one.incarnation())));
   }
 
-  /** Whether this process has seen the node as a member, and the current configuration lacks it. */
+  /**
+   * Whether this process has seen the node as a member, and the current configuration no longer
+   * contains the node.
+   */
   public boolean wasRemoved(NodeId id, long incarnation, Configuration present) {
     return !present.has(id, incarnation) && admitted.contains(new Directory(id, incarnation));
   }

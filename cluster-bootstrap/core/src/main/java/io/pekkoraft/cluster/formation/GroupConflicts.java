@@ -6,9 +6,10 @@ import io.pekkoraft.log.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects from other nodes' messages that this node's data belongs to the wrong group or member:
- * its group was replaced by a recovered one, a second group of the same name exists, or the group
- * has readmitted the node with another data directory. Runs in the {@link FormationActor}.
+ * Detects from other nodes' messages that this node's data belongs to the wrong group or member.
+ * There are three cases: the node's group was replaced by a recovered one, a second group of the
+ * same name exists, or the group has readmitted the node with another data directory. Runs in the
+ * {@link FormationActor}.
  */
 final class GroupConflicts {
   private final Settings settings;
@@ -36,8 +37,8 @@ final class GroupConflicts {
   }
 
   /**
-   * Whether the sender belongs to a group that replaced this node's group after a lost majority.
-   * The listener is told the first time.
+   * Whether the sender's group has replaced this node's group after a lost majority. The first time
+   * that this is detected, the listener is told.
    */
   boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
     Proposal own = state.proposal();
@@ -55,7 +56,7 @@ final class GroupConflicts {
         return true;
       }
       listener.replaced(
-          "the group '%s' was recovered without this member, from survivors or a backup, says"
+          "the group '%s' was recovered without this member, from survivors or a backup, according to"
                   .formatted(own.group().group())
               + " '%s': %s. Stop this process,".formatted(teller.node(), succession(own, told))
               + " rename its data directory, and let it join with an empty one"
@@ -69,11 +70,14 @@ final class GroupConflicts {
   private static String succession(Proposal own, Proposal told) {
     return own.group().equals(told.group())
         ? "that was done on two nodes in the same second, and only the other node's group goes on"
-        : "it is %s, and this member is of %s, which it replaces"
+        : "it is %s, and this member is in the replaced group %s"
             .formatted(told.group(), own.group());
   }
 
-  /** Whether this node lists only itself, and the sender's group has it as a member. */
+  /**
+   * Whether this node's settings list no other member, and the sender's group has this node as a
+   * member.
+   */
   boolean claimsLoneNode(MembersReply reply) {
     return settings.list().entries().size() == 1
         && reply.teller().sameGroup(settings.identity())
@@ -82,7 +86,8 @@ final class GroupConflicts {
 
   /**
    * Whether a reply from an unknown process is about this node's group. Another cluster may use the
-   * same names and ids, so the sender's group must have, or have had, a member at this address.
+   * same names and ids, so the sender's group must have, or have had, a member at this process's
+   * address.
    */
   boolean claimsThisProcess(MembersReply reply) {
     return claimsLoneNode(reply)

@@ -8,8 +8,8 @@ import io.pekkoraft.rules.AutopilotRule;
 import java.util.Optional;
 
 /**
- * Follows a running member's request to join until the group has admitted or refused it. Runs in
- * the {@link FormationActor}, which stores each returned event.
+ * Tracks a member that has started and is asking to join, until the group has admitted or refused
+ * it. Runs in the {@link FormationActor}, which stores each event that these methods return.
  */
 final class JoinProgress {
   private final Settings settings;

@@ -21,7 +21,10 @@ final class JoinRequests {
   /** The incarnations of nodes that have asked to become voters, and are still waiting. */
   private final Map<NodeId, Long> awaited = new HashMap<>();
 
-  /** The incarnations of members that have been voters, or have not asked to become voters. */
+  /**
+   * The incarnations of members that do not wait for promotion. Each has already been a voter, or
+   * has sent a request that did not ask to become one.
+   */
   private final Map<NodeId, Long> settled = new HashMap<>();
 
   private final FormerMembers former;
@@ -32,7 +35,10 @@ final class JoinRequests {
     this.former = former;
   }
 
-  /** Logs, once per data directory, that a non-member is trying to form the existing group. */
+  /**
+   * Logs that a non-member is trying to form the group, although the group exists. The line is
+   * logged once for each data directory of that node.
+   */
   void looksForGroup(Identity asker, Configuration present) {
     if (present.has(asker.node(), asker.incarnation())) {
       return;

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides which address of a member is used when the address book and the log disagree. The log is
  * out of date after a member has moved. The configured address is out of date after a member was
- * readmitted on another machine. So the log only fills gaps in the book. A known address is
- * replaced when the member does not answer there, and has just sent a message from its logged or
- * configured address.
+ * readmitted on another machine. So at first the log is used only for members that the book lacks.
+ * A known address is replaced when the member does not answer there, and has just sent a message
+ * from its logged or configured address.
  */
 final class MemberAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
@@ -30,13 +30,13 @@ final class MemberAddresses {
   private final MemberList list;
   private final AddressBook book;
 
-  /** The configuration in this node's log, and in the log of each node that has answered. */
+  /** The logged configuration of this node, and of each node that has answered. */
   private final Map<NodeId, Configuration> views = new HashMap<>();
 
   /** Nodes that have asked to join, and are not in any known configuration yet. */
   private final Map<NodeId, Member> newcomers = new HashMap<>();
 
-  /** The incarnation with which each member has answered from its address in the book. */
+  /** The members that have answered from their address in the book, with their incarnations. */
   private final Map<NodeId, Long> confirmed = new HashMap<>();
 
   /** The number of unanswered rounds for each member whose address is in doubt. */
@@ -140,8 +140,8 @@ final class MemberAddresses {
   }
 
   /**
-   * Returns the entries for a member in the logs of other nodes. Its own log is ignored, because
-   * the member may not know that it was replaced.
+   * Returns how the logged configurations of other nodes list a member. The member's own log is
+   * ignored, because the member may not know that it was replaced.
    */
   private Stream<Member> logged(NodeId id) {
     return views.entrySet().stream()

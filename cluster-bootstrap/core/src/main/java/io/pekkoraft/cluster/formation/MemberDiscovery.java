@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Discovers the members of an existing group and their addresses. It sends periodic requests while
- * the node is joining, has no leader or doubts an address, and it answers such requests from other
- * nodes. Runs in the {@link FormationActor}.
+ * the node is joining, has no leader, or suspects that an address is outdated. It also answers such
+ * requests from other nodes. Runs in the {@link FormationActor}.
  *
  * <p>Members also announce the group periodically to a node that founded it alone; see {@link
- * #tellSoleFounder}. A sleeping follower pauses these announcements only if it is connected to the
- * founder, and the leader says that the founder sleeps too. A connection alone does not show that
- * the founder's process still has its member.
+ * #tellSoleFounder}. When an idle group sleeps ({@link MemberSleep}), a follower pauses these
+ * announcements only if it is connected to the founder, and the leader says that the founder sleeps
+ * too. A connection alone does not prove that the founder's process still runs a member of this
+ * group.
  */
 final class MemberDiscovery {
   private final Settings settings;
@@ -78,7 +79,7 @@ final class MemberDiscovery {
     startAskingAfter(Duration.ZERO);
   }
 
-  /** Starts the rounds, unless they are running. */
+  /** Starts the periodic rounds of requests, unless they are running. */
   void keepAsking() {
     if (!timers.isTimerActive(Internal.ASK)) {
       startAsking();
@@ -151,10 +152,11 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the listed or invited nodes
-   * that are not in it. They must be told of the recovery: if they still have a majority of the
-   * replaced group, they would never ask about it. Other addresses are not told, so that a trial
-   * restore with its own member list cannot stop the original group.
+   * If this member leads a recovered group, returns the addresses of the nodes that are not its
+   * members, although the settings list them or the proposal {@linkplain Proposal#invites invites}
+   * them. These nodes must be told of the recovery, because they never ask as long as they are a
+   * majority of the replaced group. No other node is told, so that a test restore with a different
+   * member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -176,9 +178,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * Announces the group to a sole founder, bypassing the pacer. A founder that has lost its disk
-   * forms a second group. It must learn of this one within an election timeout, or it confirms
-   * writes that are later lost.
+   * Announces the group to the node that founded it alone, without waiting for the {@code Pacer}.
+   * If that founder has lost its disk, it forms a second group. It must learn of the original group
+   * within an election timeout, or it will confirm writes that are later lost.
    */
   private void tellSoleFounder(FormationState state) {
     for (NodeId founder : foundersToTell(state)) {
@@ -191,8 +193,8 @@ final class MemberDiscovery {
 
   /**
    * Whether this member may have lost its leader unnoticed. A learner or a witness starts no
-   * election, so the loss is not reported to the formation. Such a member is known to have a leader
-   * only while it sleeps.
+   * election, so the formation actor is not told when it loses its leader. Such a member is known
+   * to have a leader only while it sleeps.
    */
   private boolean mayLackLeader() {
     NodeId self = settings.identity().node();
@@ -210,10 +212,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * Returns the members to which the group is announced periodically. Their settings may list only
-   * themselves, so after a disk loss they would have no node to ask. They are the sole founder, and
-   * any nodes that the proposal {@linkplain Proposal#invites invites}. While this member sleeps, it
-   * skips any member whose failure would wake it.
+   * Returns the members to which the group is announced periodically. They are the sole founder,
+   * and any nodes that the proposal {@linkplain Proposal#invites invites}. The settings of such a
+   * node may list no other member, so after a disk loss it would have no node to ask. While this
+   * member sleeps, it skips any member whose failure would wake it.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();
@@ -263,8 +265,8 @@ final class MemberDiscovery {
 
   /**
    * Resumes the rounds after half the usual interval, which is soon enough for a founder that has
-   * lost its disk. With the default settings, a group that has woken only for its regular
-   * heartbeats is asleep again by then.
+   * lost its disk. The delay avoids needless rounds: with the default settings, a group that has
+   * woken only for its regular heartbeats is asleep again by then.
    */
   void onWoken(FormationState state) {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));

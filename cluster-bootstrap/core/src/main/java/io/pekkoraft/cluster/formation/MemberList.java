@@ -69,7 +69,10 @@ public record MemberList(List<Entry> entries) {
             .toList());
   }
 
-  /** Returns the node that makes the proposal. It has the smallest id, so no election is needed. */
+  /**
+   * Returns the founder that proposes the group to the others. It is the one with the smallest id,
+   * so no election is needed.
+   */
   public NodeId coordinator() {
     return entries.get(0).id();
   }

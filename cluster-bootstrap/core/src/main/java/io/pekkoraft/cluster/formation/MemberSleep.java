@@ -5,9 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the local member is asleep. The member's actor updates the state, and {@link
- * MemberDiscovery} reads it to pause its periodic requests. Most groups send no such requests, so a
- * wake-up is reported only if the state was read during the sleep. Thread-safe.
+ * Tracks whether the local member is asleep, which means that its idle group has stopped its
+ * heartbeats. The member's actor updates the state, and {@link MemberDiscovery} reads it to pause
+ * its periodic requests. Most groups send no such requests, so a wake-up is reported only if the
+ * state was read during the sleep. Thread-safe.
  */
 final class MemberSleep {
   private final Runnable tellWoken;
@@ -36,9 +37,9 @@ final class MemberSleep {
   }
 
   /**
-   * Returns whether both the local member and the given member are asleep. If either stops
-   * sleeping, the local member wakes. Calling this method during a sleep also requests a
-   * notification of the wake-up.
+   * Returns whether both the local member and the given member are asleep. If so, the local member
+   * will wake as soon as the given member wakes or stops. A call while the local member sleeps also
+   * causes its next wake-up to be reported.
    */
   synchronized boolean watchSleepWith(NodeId member) {
     wasSeenAsleep |= absent != null;

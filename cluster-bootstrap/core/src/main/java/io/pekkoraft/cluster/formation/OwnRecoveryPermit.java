@@ -9,8 +9,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Applies {@link RecoveryPermits} to a typed actor. It delivers the first permit and drops later
- * ones.
+ * Lets a typed persistent actor recover without waiting for Pekko's permit; see {@link
+ * RecoveryPermits}. The actor grants itself a permit and later gets Pekko's too, so this
+ * interceptor delivers only the first.
  */
 final class OwnRecoveryPermit extends BehaviorInterceptor<Object, Object> {
   private boolean isGranted;

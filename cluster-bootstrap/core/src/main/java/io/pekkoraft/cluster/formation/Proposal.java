@@ -25,9 +25,9 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
   }
 
   /**
-   * Whether the node should automatically set aside its data of the replaced group and join this
-   * one. Nodes are invited when only selected groups are restored or recovered, so that the nodes
-   * keep their other groups.
+   * Whether the node is invited to join this group automatically, after it has set aside its data
+   * from the group that this one replaces. Nodes are invited when only some groups are restored or
+   * recovered. That way they can keep their other groups.
    */
   public boolean invites(NodeId id) {
     return admits(id, 0);
@@ -45,8 +45,8 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
 
   /**
    * Returns whether the other group took the place of this one. Two restores of one backup in the
-   * same second give the same identity. In that case, the group whose founder has the higher
-   * incarnation wins.
+   * same second create two groups with the same identity. In that case, the group whose founder has
+   * the higher incarnation wins.
    */
   boolean isReplacedBy(Proposal other) {
     if (!group.equals(other.group)) {

@@ -17,7 +17,7 @@ public enum Start {
   RESUME,
   /** Look for the group, and form it only after a {@link Permission} has arrived. */
   WAIT_FOR_PERMISSION,
-  /** Look for the group, and form it if no reachable process knows of it. */
+  /** Look for the group, and form it if no reachable process reports that it exists. */
   WAIT_FOR_ANSWERS,
   /** Refuse to start, because the member has run before and its stored events are lost. */
   REFUSE_LOST_JOURNAL,

@@ -16,10 +16,10 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public record StartFacts(Step step, Set<Fact> facts) {
 
-  /** A member on an empty disk, whose settings list several founders. */
+  /** The facts of a member that has an empty disk and several founders in its settings. */
   public static final StartFacts NONE = new StartFacts(Step.NEW, Set.of());
 
-  /** A condition that can hold for a member. */
+  /** A condition that can hold for a member. The comment on each one names its source. */
   public enum Fact {
     /**
      * Settings: {@code join = true} or {@code joining()} forbids forming the group automatically.
@@ -29,15 +29,18 @@ public record StartFacts(Step step, Set<Fact> facts) {
     LEARNS,
     /** Settings: the list of founders contains only this node. */
     LISTS_ONLY_ITSELF,
-    /** The backup directory holds a backup of an earlier history of this group. */
+    /** Backup directory: it holds a backup from an earlier epoch of this group. */
     BESIDE_BACKUPS,
     /** Directory: this member has initialized its log. */
     HAS_RUN,
     /** Directory: this member replaces one that lost data. */
     IS_REPLACEMENT,
-    /** Directory: an earlier member's files are set aside, or the group is marked as grown. */
+    /**
+     * Directory: an earlier member's files are set aside, or a marker file says that the group has
+     * gained other voters.
+     */
     HAD_MEMBER,
-    /** Directory: the stored promise was made with another data directory. */
+    /** Directory: the stored promise to form the group names a different data directory. */
     FOREIGN_PROMISE,
     /** Memory: an operator or the application has permitted this incarnation to form the group. */
     IS_PERMITTED,
@@ -55,7 +58,7 @@ public record StartFacts(Step step, Set<Fact> facts) {
     return facts.contains(fact);
   }
 
-  /** Returns these facts, and the given one if it holds. */
+  /** Returns these facts, with the given fact added if {@code holds} is true. */
   public StartFacts with(Fact fact, boolean holds) {
     if (!holds || has(fact)) {
       return this;

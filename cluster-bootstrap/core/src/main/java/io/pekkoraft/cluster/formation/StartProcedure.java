@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartProcedure {
   /**
-   * Limits the statements kept from unlisted nodes, which are only needed for the status message.
+   * The number of unlisted nodes whose {@link Statement} is kept. Their statements are only needed
+   * for the status message.
    */
   private static final int MAX_UNLISTED = 16;
 
@@ -51,7 +52,9 @@ final class StartProcedure {
   /** The latest decision of {@link StartRule}; null before the first. */
   private @Nullable Start start;
 
-  /** The founders of the newest permission; null if there is none. */
+  /**
+   * The founders named in the latest {@link Permission} to form the group; null if there is none.
+   */
   private @Nullable MemberList permitted;
 
   StartProcedure(
@@ -143,7 +146,7 @@ final class StartProcedure {
       case REFUSE_FOREIGN_JOURNAL ->
           refuse(
               new Refuse(
-                  "its journal belongs to another data directory than its IDENTITY file: %s does not admit %s with the incarnation %x. Put back the files that belong together."
+                  "its journal belongs to another data directory, and does not match its IDENTITY file: %s does not admit %s with the incarnation %x. Put back the files that belong together."
                       .formatted(
                           Objects.requireNonNull(state.proposal()).group(),
                           settings.identity().node(),
@@ -155,7 +158,7 @@ final class StartProcedure {
     if (start == null && next.canForm()) {
       awaitAnswers();
     } else if (start != null && next == Start.FORM) {
-      sender.tellAll(founders(state), state, true); // the others may be waiting for this node alone
+      sender.tellAll(founders(state), state, true); // the others may be waiting only for this node
     }
     start = next;
     waitingFor = List.of();
@@ -167,8 +170,9 @@ final class StartProcedure {
   }
 
   /**
-   * A founder waits two rounds for reports of an existing group, and longer if a newly connected
-   * process has not had a full round to answer.
+   * Called after each round of requests in which a founder has waited for reports of an existing
+   * group. The founder waits two rounds, and longer if a newly connected process has not had a full
+   * round to answer.
    */
   Optional<FormationEvent> onAnswersDue(FormationState state) {
     if (sender.haveAllHadTimeToAnswer()) {
@@ -191,7 +195,8 @@ final class StartProcedure {
   }
 
   /**
-   * Returns the founders. A permission is lost in a restart, but the stored promise names them too.
+   * Returns the founders. A {@link Permission} names them, but is lost in a restart. The stored
+   * promise to form the group is then used, because it names them too.
    */
   private MemberList founders(FormationState state) {
     if (permitted != null) {
@@ -275,7 +280,8 @@ final class StartProcedure {
       return Optional.empty(); // a recovered member may run at another address
     }
     boolean isOwnGroup = reply.proposal().equals(state.proposal());
-    // A founder that restarts before its admission knows its group, but none of the addresses.
+    // If a founder is rejoining and restarts before it is admitted, it knows its group but not the
+    // addresses of the other members.
     boolean needsAddress =
         isOwnGroup
             ? settings.book().address(reply.teller().node()) == null

@@ -18,8 +18,8 @@ import org.apache.pekko.annotation.InternalApi;
  * Decides how a member starts, as a pure function of its {@link StartFacts}.
  *
  * <p><b>Guarantee.</b> If all members are configured with {@code join}, a group forms only with a
- * {@link Permission}, and each permission forms at most one group. So a loss of disks never starts
- * a second history.
+ * {@link Permission}, and each permission forms at most one group. So lost disks never lead to a
+ * second group with the same name.
  *
  * <p><b>Proof.</b> A group exists only when each founder has stored a promise to form it, and a
  * data directory holds at most one promise ({@link BootstrapDecider}). A member promises only while
@@ -29,14 +29,14 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data
  * loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the
- * backups, and by asking the reachable processes. A founder that finds evidence never promises,
- * which blocks the formation. If no founder finds any, a second group can form. A founder that
- * lists only itself forms the group without asking. It abandons that group when the members of the
- * earlier one contact it.
+ * backups, and by asking the reachable processes. A founder that finds evidence never promises, so
+ * the group cannot be formed again. If no founder finds any, a second group can form. A founder
+ * that lists only itself forms the group without asking. If an earlier group exists, the founder
+ * abandons the new group as soon as the earlier group's members contact it.
  *
- * <p>No other member could readmit a founder that lists only itself. So such a founder forms the
- * group even if the shared write-ahead log is damaged, provided that neither that log nor the data
- * directory shows a trace of the group.
+ * <p>A founder that lists only itself has no other member that could readmit it after a loss of
+ * data. It therefore forms the group even if the shared write-ahead log is damaged, provided that
+ * the log and the data directory contain no trace of the group.
  *
  * <p>With {@code join}, a removed member that starts on an empty disk is admitted again, because it
  * looks like a new machine with that name.
@@ -61,7 +61,8 @@ public final class StartRule {
 
   private static Start withoutGroup(StartFacts member) {
     boolean isSoleFounder = isSoleFounder(member);
-    // A sole founder's member is replaced only after the founder has learned of an existing group.
+    // A sole founder replaces its member only after it has learned of an existing group. So a
+    // replacement member proves that the group exists.
     boolean groupExists =
         member.has(WAS_TOLD)
             || member.has(HAD_MEMBER)

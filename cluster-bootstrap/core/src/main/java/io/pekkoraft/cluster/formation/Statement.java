@@ -5,7 +5,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The message that founders exchange to form a group. It reports the sender's durable state, which
- * only moves forward, so it can safely be lost, duplicated or delayed.
+ * only moves forward, so the message can safely be lost, duplicated or delayed.
  *
  * @param sender the sender's identity
  * @param address the sender's Artery address, to which replies are sent

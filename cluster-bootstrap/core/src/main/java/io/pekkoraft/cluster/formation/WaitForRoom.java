@@ -10,7 +10,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.Persistence;
 
-/** Applies {@link FullLogRetry} to a typed actor. */
+/**
+ * Makes a typed persistent actor retry its write while the write-ahead log is full; see {@link
+ * FullLogRetry}.
+ */
 final class WaitForRoom extends BehaviorInterceptor<Object, Object> {
   private final String plugin;
 

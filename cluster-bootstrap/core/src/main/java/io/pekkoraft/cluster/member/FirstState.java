@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the initial state of a state machine. The state machine is reset to it when the node
- * rejoins as a new member without a restart of the process.
+ * Saves the initial state of a state machine. The state machine is reset to that state when the
+ * node rejoins as a new member without a restart of the process.
  */
 final class FirstState {
   private static final Logger LOG = LoggerFactory.getLogger(FirstState.class);
@@ -27,9 +27,9 @@ final class FirstState {
     this.stateMachine = stateMachine;
   }
 
-  /** Saves the state on the first call. Call this before each run of the member. */
+  /** Saves the state on the first call. Call this each time before the member's actors start. */
   synchronized void keep() {
-    if (isUsed || stateMachine instanceof DurableState) { // a durable state tracks its own index
+    if (isUsed || stateMachine instanceof DurableState) { // it knows its applied index
       return;
     }
     isUsed = true;

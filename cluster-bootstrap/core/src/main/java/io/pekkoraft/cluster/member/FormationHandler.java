@@ -164,7 +164,10 @@ final class FormationHandler implements FormationListener {
     lifecycle.log(levelOfWaiting, reason);
   }
 
-  /** Logs further waiting as a warning, because all processes should have started by now. */
+  /**
+   * Raises the messages about waiting to warnings, because all processes should have started by
+   * now.
+   */
   void warnIfWaiting() {
     levelOfWaiting = Level.WARN;
     MemberState state = lifecycle.state();
@@ -194,7 +197,7 @@ final class FormationHandler implements FormationListener {
           () -> founded(directory),
           why -> lifecycle.report(OperatorException.failed(MemberLifecycle.TAKES_NO_PART + why)));
     } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e); // the start calls user code to get the state machine's version
+      UserCode.rethrowIfFatal(e); // starting calls user code for the state machine's version
       LOG.debug("cannot start the group's member", e);
       if (TransientIoException.isCauseOf(e)) {
         startLater(proposal, mayFound, e);

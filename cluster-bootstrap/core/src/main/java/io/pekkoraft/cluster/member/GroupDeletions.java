@@ -35,10 +35,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Deletes this process's data of stopped groups, one group at a time. A deletion first checks that
- * no other process runs the group with this member, then marks the group as deleted in the data
- * directory, removes its files, and erases its logs. The steps after the mark are idempotent, and
- * are repeated after a crash. Thread-safe.
+ * Deletes the data that this process holds for stopped groups, one group at a time. A deletion
+ * first checks that no other process still runs the group and lists this member in its
+ * configuration. It then marks the group as deleted in the data directory, removes its files, and
+ * erases its logs. The steps after the mark are idempotent, and are repeated after a crash.
+ * Thread-safe.
  */
 public final class GroupDeletions {
   private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
@@ -80,7 +81,7 @@ public final class GroupDeletions {
   /**
    * Deletes a stopped group. The caller must not start the group until the result is complete.
    *
-   * @param ranHere whether the group has run in this process, so that its members' addresses are
+   * @param ranHere whether the group has run in this process. If it has, its members' addresses are
    *     known
    * @param marked called as soon as the group counts as deleted, on a thread that may block
    */
@@ -117,8 +118,8 @@ public final class GroupDeletions {
   // --- the other processes
 
   /**
-   * Fails if another process runs the group with this member. A process that does not answer is
-   * ignored, because it may be gone permanently.
+   * Fails if the group still runs in another process whose configuration lists this member. A
+   * process that does not answer is ignored, because it may be gone permanently.
    */
   private CompletionStage<?> requireNotInUse(Identity member, Set<String> others) {
     RemoteAdmin admin = RemoteAdmin.of(here.system());
@@ -148,8 +149,8 @@ public final class GroupDeletions {
   }
 
   /**
-   * Rejects the deletion if a sole founder's group has gained other members. Their addresses are
-   * only in the log, so they could not be asked. Blocks.
+   * Rejects the deletion if this node founded the group alone, and other members have joined since.
+   * This process cannot ask those members, because their addresses are only in the log. Blocks.
    */
   private void requireNotGrown(String group) {
     if (new GrowthMark(data.files(), group).isSet()) {
@@ -199,7 +200,8 @@ public final class GroupDeletions {
   }
 
   /**
-   * Returns all persistence ids that the deleted members may have used. Their successor uses none.
+   * Returns all persistence ids that the deleted members may have used. The group's next member in
+   * this process uses different ids.
    */
   private static Set<String> persistenceIds(Identity node, List<Long> incarnations) {
     String founder =
@@ -227,8 +229,9 @@ public final class GroupDeletions {
   }
 
   /**
-   * Declares the next member's persistence ids as unused. This step is not repeated after a crash,
-   * because the ids may be in use by then.
+   * Tells the write-ahead log that the next member's persistence ids are unused, because a damaged
+   * log rejects unknown ids. This step is not repeated after a crash, because the ids may be in use
+   * by then.
    */
   private CompletionStage<Done> prepareSuccessor(String group) {
     String journal = here.configuration().journalPlugin();

@@ -9,9 +9,9 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Lets the hosting program add its own limits and problems to {@link RaftMember#why}. From there
- * they reach the metrics, the status page and other processes. They do not reach {@link
- * RaftMember#status}, so they never affect readiness.
+ * Lets the program that hosts the members, such as the server, report its own limits and problems
+ * in {@link RaftMember#why}. From there they reach the metrics, the status page and other
+ * processes. They do not reach {@link RaftMember#status}, so they never affect readiness.
  */
 @InternalApi
 public final class HostReport implements Extension {

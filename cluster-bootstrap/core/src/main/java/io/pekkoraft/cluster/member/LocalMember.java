@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This process's member of a group, from one start until it is stopped. This class is the handle
- * that the application holds, and connects the parts: {@link MemberLifecycle} has the {@link
+ * that the application holds, and it connects the parts: {@link MemberLifecycle} holds the {@link
  * MemberState}, {@link FormationHandler} starts the member's actors (a <em>run</em>) when the group
  * is formed, {@link RunObserver} receives their events, and {@link Rejoin} replaces a member that
  * has lost its data.
@@ -100,7 +100,8 @@ public final class LocalMember extends MemberRequests {
    * @param stateMachine a new, empty state machine, which the member owns from now on
    * @param onFailure called at most once, on any thread, if the member later finds that it cannot
    *     take part
-   * @param restoreRefusal completes when the member may contact others, or with the reason why not
+   * @param restoreRefusal completes with an empty value when the member may contact other nodes, or
+   *     with the reason why it must not
    */
   public static LocalMember start(
       ProcessContext here,
@@ -198,7 +199,7 @@ public final class LocalMember extends MemberRequests {
     return lifecycle.state().isOver();
   }
 
-  /** Whether the log has a member that is known to be at this address. */
+  /** Whether the configuration in the log has a member that is known to be at this address. */
   public boolean hasMemberAt(String address) {
     return membership.hasMemberAt(address);
   }
@@ -214,8 +215,8 @@ public final class LocalMember extends MemberRequests {
   }
 
   /**
-   * Whether this member has run and its node is one of the group's founders, even if it has lost
-   * its disk since.
+   * Whether this node is one of the group's founders, even if it has lost its disk since. False
+   * until the member's first run.
    */
   public boolean isFounder() {
     return isFounder;
@@ -295,8 +296,8 @@ public final class LocalMember extends MemberRequests {
   }
 
   /**
-   * Whether this member cannot store entries or still has to join its group. False for a member
-   * that was stopped on purpose.
+   * Whether this member is unable to store entries, or has yet to join its group. False for a
+   * member that was stopped on purpose.
    */
   public boolean isOutOfService() {
     RunObserver run = latestRun;
@@ -365,7 +366,7 @@ public final class LocalMember extends MemberRequests {
     return diskSpace;
   }
 
-  /** Adds a failure of the scheduled backups to the status. An empty reason removes it. */
+  /** Reports in the status why the scheduled backups fail. An empty reason removes the report. */
   public void backupTroubled(String reason) {
     whyNoBackup = reason;
   }
@@ -373,8 +374,8 @@ public final class LocalMember extends MemberRequests {
   /** Adds the problems from outside the Raft protocol to the status's reason. */
   private RaftStatus explained(RaftStatus status) {
     String degraded = lifecycle.state() instanceof Degraded state ? state.warning() : "";
-    // A learner is not ready while its status has a reason, so a learner that has a leader does not
-    // report quarantines.
+    // A learner counts as not ready while its status has a reason. So a learner that has a leader
+    // does not report that Artery has quarantined another member.
     boolean needsOthers = status.leader() == null || status.configuration().isVoter(status.node());
     return status.withReason(
         joined(

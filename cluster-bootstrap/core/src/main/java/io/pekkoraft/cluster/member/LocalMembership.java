@@ -52,8 +52,8 @@ final class LocalMembership {
   private volatile @Nullable Start start;
 
   /**
-   * Whether the group is known to exist. Kept across a rejoin, so that the new member does not form
-   * it.
+   * Whether the group is known to exist. The value is kept across a rejoin, so that the new member
+   * does not form the group again.
    */
   private volatile boolean knowsOfGroup;
 
@@ -105,7 +105,10 @@ final class LocalMembership {
     return participation instanceof Participation.Configured;
   }
 
-  /** Whether the settings list no other member. The group may still have gained some. */
+  /**
+   * Whether the settings list no other member. Other members may nevertheless have joined the
+   * group.
+   */
   boolean listsOnlyItself() {
     return here.list().ids().size() == 1;
   }
@@ -114,7 +117,10 @@ final class LocalMembership {
     return StartRule.isSoleFounder(factsOfSettings());
   }
 
-  /** Returns a description of a backup of the group's earlier history; empty if none is known. */
+  /**
+   * Describes a backup from an earlier epoch of this group. Returns an empty string if no such
+   * backup is known.
+   */
   String earlierBackup() {
     return participation instanceof Participation.Configured configured
         ? configured.earlierBackup()
@@ -141,7 +147,10 @@ final class LocalMembership {
     return isAlone;
   }
 
-  /** Records that this node belongs to a group with other voters, even if its own log has none. */
+  /**
+   * Records that this node belongs to a group with other voters, even if its own log lists no other
+   * voter.
+   */
   void knowsOfOtherVoters() {
     isAlone = false;
   }
@@ -152,7 +161,7 @@ final class LocalMembership {
     isAlone = members.has(self, identity().incarnation()) && members.isMajority(self::equals);
   }
 
-  /** Whether the log has a member that is known to be at this address. */
+  /** Whether the configuration in the log has a member that is known to be at this address. */
   boolean hasMemberAt(String address) {
     return loggedMembers.stream().anyMatch(one -> address.equals(here.book().address(one.id())));
   }

@@ -9,12 +9,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Waits until a member has read its log. From then on, an empty log means that it was lost. */
+/** Waits until a member has read its log. From then on, an empty log means data loss. */
 final class LogStartupWatch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
-   * A member that is too busy to answer also appears failed, so a failure must be seen repeatedly.
+   * The number of consecutive polls that must report a failure. One is not enough, because a member
+   * that is too busy to answer also appears to have failed.
    */
   private static final int MAX_FAILED_POLLS = 20;
 

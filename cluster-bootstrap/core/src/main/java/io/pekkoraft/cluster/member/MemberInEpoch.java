@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 
-/** The view of a member that {@link RaftClient#inEpoch} returns. It stays valid across rejoins. */
+/**
+ * The view of a member that {@link RaftClient#inEpoch} returns. It stays valid when the node loses
+ * its data and rejoins as a new member.
+ */
 final class MemberInEpoch implements RaftClient {
 
   private final MemberRequests member;

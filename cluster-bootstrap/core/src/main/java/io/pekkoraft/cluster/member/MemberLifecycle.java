@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Holds a member's {@link MemberState} and makes all transitions. They come from several threads,
- * so each names the states that it may start from, and does nothing in any other. The state can be
- * read without a lock.
+ * Holds a member's {@link MemberState} and makes all transitions. Several threads request
+ * transitions, so each transition names the states that it may start from, and does nothing in any
+ * other. The state can be read without a lock. A <em>run</em> is one start of the member's actors.
  */
 final class MemberLifecycle {
   /** Uses the logger of {@link LocalMember}, because operators know that name. */
@@ -56,12 +56,15 @@ final class MemberLifecycle {
   private volatile MemberState state;
 
   /**
-   * Completes when the run that {@link #endRun} stopped last has ended. Fails if that takes too
-   * long.
+   * The result of the latest stop by {@link #endRun}. It completes when the run has ended, and
+   * fails if that takes too long.
    */
   private CompletionStage<Done> runStopped = NOTHING;
 
-  /** Completes when the latest run or rejoin preparation no longer uses the member's files. */
+  /**
+   * Completes when the member's files are no longer used by the latest run, or by the preparation
+   * of a rejoin.
+   */
   private CompletionStage<?> filesInUse = NOTHING;
 
   private @Nullable CompletionStage<Done> answerToStop;
@@ -85,7 +88,7 @@ final class MemberLifecycle {
   }
 
   /**
-   * Whether the member is stopped or about to be, so that the termination of its actors is
+   * Whether the member is stopped or about to be stopped. If so, the termination of its actors is
    * expected.
    */
   boolean isStopping() {
@@ -107,10 +110,10 @@ final class MemberLifecycle {
   }
 
   /**
-   * Starts a run, unless the member has stopped or failed meanwhile. The lock is held while it
-   * starts, so that {@link #stop} cannot miss it.
+   * Starts a run, unless the member has stopped or failed meanwhile. The lock is held during the
+   * start, so that {@link #stop} cannot miss the new run.
    *
-   * @return null if none was started
+   * @return null if no run was started
    */
   synchronized @Nullable HostedMember startRun(Supplier<HostedMember> start) {
     if (!(state instanceof Forming) || isStopping()) {
@@ -123,8 +126,8 @@ final class MemberLifecycle {
   }
 
   /**
-   * Runs a write to the member's files. Does nothing if the member has stopped, because its files
-   * may then be deleted.
+   * Performs a write to the member's files. Does nothing if the member has stopped, because its
+   * files may then be deleted.
    */
   synchronized void unlessStopped(Runnable write) {
     if (!(state instanceof Stopped)) {
@@ -145,7 +148,8 @@ final class MemberLifecycle {
   /**
    * Goes to a state without a run, and stops the run if there is one.
    *
-   * @param then run by {@code executor} when the run has ended, if the state is still {@code next}
+   * @param then called on {@code executor} when the run has ended, if the state is still {@code
+   *     next}
    * @return false if the member is stopped, or its state does not match {@code from}
    */
   boolean endRun(Predicate<MemberState> from, MemberState next, Executor executor, Runnable then) {
@@ -175,7 +179,8 @@ final class MemberLifecycle {
   }
 
   /**
-   * Stops the run, and then fails. Ignored during a rejoin, where the failure concerns the old run.
+   * Stops the run, and then marks the member as failed. Does nothing during a rejoin, because the
+   * failure then concerns the old run.
    */
   void endRunAndFail(String reason) {
     Suspended suspended = new Suspended(reason);
@@ -209,7 +214,10 @@ final class MemberLifecycle {
     GroupLogs.of(here.system()).log(LOG, level, group, line);
   }
 
-  /** Tells the application of the first failure, on a thread where it may block or throw. */
+  /**
+   * Reports the first failure to the application, on a thread where its callback may block or
+   * throw.
+   */
   void report(OperatorException why) {
     if (isStopping() || !toldOfFailure.compareAndSet(false, true)) {
       return;
@@ -221,10 +229,11 @@ final class MemberLifecycle {
   // --- rejoining
 
   /**
-   * Reserves the member's files for the preparation of a rejoin. A stop waits until that has ended.
+   * Reserves the member's files for the preparation of a rejoin. {@link #stop} waits until the
+   * preparation has ended.
    *
    * @param done completed by the caller when the work has ended
-   * @return false if the member is in another state by now, and must not begin
+   * @return false if the member is in another state by now. The preparation must then not begin
    */
   synchronized boolean beginPreparation(Rejoining from, CompletionStage<?> done) {
     if (!is(from).test(state) || isStopping()) {
@@ -258,7 +267,8 @@ final class MemberLifecycle {
     } else {
       formation.takeNoPart(state.reason());
     }
-    // A terminating actor system stops the formation itself, and never restarts the group.
+    // A terminating actor system stops the formation actor anyway, and the group will not be
+    // started again. So there is nothing to release.
     answerToStop = here.isEnding().getAsBoolean() ? ofRun : release(timeout);
     return answerToStop;
   }

@@ -27,14 +27,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to the running local member. While no member runs, requests are rejected
- * immediately with the reason.
+ * immediately, with an outcome that says why.
  */
 public abstract class MemberRequests implements RaftMember, DirectProposals {
 
   /** The value that {@link #epoch} returns while no member runs. */
   private volatile long lastEpoch;
 
-  /** Null until the group is formed, and while this member rejoins. */
+  /**
+   * Returns the running member. Returns null until the group is formed, and while the node rejoins
+   * as a new member.
+   */
   abstract @Nullable HostedMember running();
 
   /** Whether the member has failed or stopped permanently, so that retries are pointless. */

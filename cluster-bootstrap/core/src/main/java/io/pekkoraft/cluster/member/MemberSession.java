@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that opens lazily, because the group may not be formed yet. Once open, it is bound to
- * the member's current run and ends with it. It is never reopened, because the caller would mistake
- * the new session for the old one.
+ * A session that opens lazily, because the group may not be formed yet. Once it is open, it ends
+ * when the member's actors stop. It is never reopened, because the caller would mistake the new
+ * session for the old one.
  */
 final class MemberSession implements RaftSession {
 

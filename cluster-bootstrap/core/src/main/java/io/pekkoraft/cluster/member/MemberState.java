@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * Forming   -&gt; Running      the group is formed, or found
- * Running   -&gt; Degraded     the formation's actor has ended
- * Running   -&gt; Suspended    it must not serve; it fails or rejoins when its run has ended
- * Running   -&gt; Rejoining    it has lost data (also from Forming or Suspended)
+ * Running   -&gt; Degraded     the formation actor has stopped
+ * Running   -&gt; Suspended    the member must stop serving; it later fails or rejoins
+ * Running   -&gt; Rejoining    the member has lost data (also from Forming or Suspended)
  * Rejoining -&gt; Forming      as a new member, with another incarnation
- * any       -&gt; Failed       left only by stopping
- * any       -&gt; Stopped      final: starting the group again makes another member
+ * any       -&gt; Failed       only Stopped can follow
+ * any       -&gt; Stopped      final: a new start of the group creates a new LocalMember
  * </pre>
  *
  * <p>{@code Degraded} has the same transitions as {@code Running}.
@@ -45,7 +45,7 @@ sealed interface MemberState {
   /** The member's actors have started. Their status has the details. */
   record Running(HostedMember run) implements MemberState {}
 
-  /** The member runs, but no longer admits new members or finds members that have moved. */
+  /** The member runs, but it can no longer admit new members or locate members that have moved. */
   record Degraded(HostedMember run, String warning) implements MemberState {}
 
   /** The run is stopping or has stopped, and the next state is not decided yet. */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the nodes that ask to join while this member is the leader. A newcomer resends its request
- * to all members until it has joined, and does not wait for other newcomers to catch up. If the
- * group has enough voters, the newcomer may become a standby.
+ * to all members until it has joined, and its admission does not wait until other newcomers have
+ * caught up. If the group has enough voters, the newcomer may become a standby.
  */
 final class Newcomers {
 
@@ -32,8 +32,8 @@ final class Newcomers {
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * An admission gets several election timeouts, because detecting that the previous member with
-   * the same id is gone already takes one.
+   * An admission may last several election timeouts. The leader needs one timeout just to detect
+   * that an earlier member with the same id is gone.
    */
   private static final int ELECTION_TIMEOUTS = 4;
 
@@ -52,8 +52,8 @@ final class Newcomers {
   interface Listener {
 
     /**
-     * @param isFinal true if it will never be admitted, because a member with the same id is
-     *     running
+     * @param isFinal true if the newcomer will never be admitted, because a member with the same id
+     *     is running
      */
     void answered(Member newcomer, String why, boolean isFinal);
   }
@@ -76,7 +76,8 @@ final class Newcomers {
    * Starts an admission, unless one is pending for this node. Does not block.
    *
    * @param learns true if the newcomer remains a learner until it is explicitly promoted
-   * @param returns true if the newcomer {@linkplain AutopilotRule#keepsVote keeps its vote}
+   * @param returns true if the newcomer was a voter before it lost its data, and {@linkplain
+   *     AutopilotRule#keepsVote keeps its vote}
    */
   void admit(RaftGroup group, Member newcomer, boolean learns, boolean returns) {
     if (group.leadership() == null || !asking.add(newcomer.id())) {

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Gives the members of a formed group their current addresses. The address book has precedence, and
- * the address that the group has stored is used where the book has none.
+ * Gives the members of a formed group their current addresses. The address book has precedence. For
+ * a member that is not in the book, the address in the group's log is used.
  *
  * <p>{@code why()} reports the current addresses, so that tools can find the members. {@code
  * status()} reports the addresses in the log, from which membership changes are derived.

@@ -34,7 +34,8 @@ public record ProcessContext(
     BooleanSupplier isEnding) {
 
   /**
-   * Returns the context of one member, whose group may have other founders than the listed ones.
+   * Returns the context for one member. The founders of its group may differ from the process's
+   * {@code list}.
    */
   ProcessContext with(Participation participation) {
     if (participation instanceof Participation.Configured) {
@@ -42,7 +43,8 @@ public record ProcessContext(
     }
     MemberList founders = list;
     if (participation instanceof Participation.Forms forms) {
-      // Addresses are omitted: the founders compare their lists, and may not know them all.
+      // The founders' lists must be equal, and a founder may not know every address. So the
+      // addresses are omitted.
       founders =
           new MemberList(
               forms.founders().stream().map(id -> new Entry(id, "", isWitness(id))).toList());

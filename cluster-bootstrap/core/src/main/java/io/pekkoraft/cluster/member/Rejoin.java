@@ -34,14 +34,14 @@ final class Rejoin {
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"
           + " process and run bin/raft recover; if too little is left for that, restore a backup.";
 
-  /** Advice for a group whose log was never initialized, so that it may have no data to lose. */
+  /** Advice for a group whose log was never initialized. Such a group may have no data to lose. */
   private static final String DELETE_IF_NEW =
       " If this group is new and has never had any data, stop it, call PekkoRaft.delete"
           + " for it, and then start it again.";
 
   private static final String COMES_BACK = "this member comes back as a new one, since ";
 
-  /** The limit for consecutive rejoins without a successful admission. */
+  /** The maximum number of consecutive rejoins that do not end in an admission. */
   private static final int MAX_ATTEMPTS = 3;
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
@@ -67,7 +67,8 @@ final class Rejoin {
   }
 
   /**
-   * Saves the state machine's initial state, which a new member needs. Call this before each run.
+   * Saves the state machine's initial state, which a new member needs. Call this each time before
+   * the member's actors start.
    */
   void beforeRun() {
     if (here.configuration().readmitsItself()) {
@@ -81,7 +82,8 @@ final class Rejoin {
   }
 
   /**
-   * Handles data loss that the formation has detected. Stops the run, even if no rejoin follows.
+   * Handles data loss that the formation has detected. Stops the member's actors, even if no rejoin
+   * follows.
    */
   void afterLoss(String reason) {
     if (formsNewGroupAfterAll(reason)) {
@@ -90,7 +92,8 @@ final class Rejoin {
     String ifNew = membership.directory().wasStarted() ? "" : DELETE_IF_NEW;
     String advice = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
     Rejoining ending = new Rejoining(reason);
-    // The member's log may report the same damage, before or after this.
+    // The member's log may report the same damage before or after this call, so a rejoin may
+    // already be under way.
     lifecycle.endRun(
         state -> !state.isOver() && !(state instanceof Rejoining),
         ending,
@@ -99,10 +102,11 @@ final class Rejoin {
   }
 
   /**
-   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log
-   * cannot tell which groups have lost events, it rejects all groups that it does not know. But a
-   * group whose directory was just created has lost nothing. Only a sole founder needs this
-   * exception, because no other member can readmit it. Members of larger groups simply rejoin.
+   * Lets a node that is its group's only founder form a new group despite earlier damage to the
+   * write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups
+   * that it does not know. But a group whose directory was just created has lost nothing. Only a
+   * sole founder needs this exception, because no other member can readmit it. Members of larger
+   * groups simply rejoin.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();

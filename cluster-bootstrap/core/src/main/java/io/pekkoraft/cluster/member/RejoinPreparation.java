@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the disk for a new member after the old one has lost data that it had acknowledged: sets
- * the old member's files aside, and makes the log writable again.
+ * Prepares the disk for a new member after the old one has lost data that it had acknowledged. It
+ * sets the old member's files aside, and makes the log writable again.
  */
 final class RejoinPreparation {
   private static final Logger LOG = LoggerFactory.getLogger(RejoinPreparation.class);
@@ -50,9 +50,10 @@ final class RejoinPreparation {
     stores.replaceDamaged(journal);
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
-    // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    // Declare that id before the formation's id, because after a crash this preparation is repeated
-    // only if the formation's id is still rejected.
+    // If the group is new, this member becomes a founder, and the persistence id of a founder's log
+    // has no incarnation suffix. That id must be declared unused before the formation's id. After a
+    // crash, this preparation is repeated only if the write-ahead log still rejects the formation's
+    // id.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }
@@ -60,7 +61,8 @@ final class RejoinPreparation {
   }
 
   /**
-   * Declares a new member's ids as unused, because a damaged write-ahead log rejects unknown ids.
+   * Declares a new member's persistence ids as unused, because a damaged write-ahead log rejects
+   * unknown ids.
    */
   static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
     return declareUnused(system, journal, persistenceIds(now, true));

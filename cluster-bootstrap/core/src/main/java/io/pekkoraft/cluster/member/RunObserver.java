@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Observes one run of a member, and is called in the member's actor. It forwards changes of
- * membership, leader and sleep to the formation, and turns failures into a rejoin or a report to
- * the application.
+ * Observes a member from one start of its actors until they stop, and is called in the member's
+ * actor. It tells the {@link Formation} when the members or the leader change, and when the member
+ * falls asleep or wakes. After a failure, it starts a {@link Rejoin} or informs the application.
  */
 final class RunObserver implements NodeObserver {
 
-  /** Every 20th message from another group is answered, because a single answer may be lost. */
+  /**
+   * Every 20th message from another group of the same name is answered. Answering only once is not
+   * enough, because the answer may be lost.
+   */
   private static final int MESSAGES_PER_ANSWER = 20;
 
   private static final String COULD_FORM_AGAIN =

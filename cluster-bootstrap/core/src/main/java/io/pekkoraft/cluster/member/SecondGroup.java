@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the conflict when a node that lists only itself is also a member of another group with
- * the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups
- * was formed by mistake. Thread-safe.
+ * Resolves the conflict that arises when a node has formed a group alone, because its settings list
+ * no other member, and another group with the same name also has it as a member. Such a node cannot
+ * tell a lost disk from a first start, so one of the two groups was formed by mistake. Thread-safe.
  *
  * <p>Waiting before forming a group would not prevent the conflict, because a network partition can
  * outlast any wait.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
 
-  /** The number of rounds without a message from the other group after which the warning ends. */
+  /** The warning ends when the other group has been silent for this many rounds of requests. */
   private static final int SILENT_ROUNDS = 10;
 
   /**
@@ -47,9 +47,9 @@ final class SecondGroup {
   }
 
   /**
-   * Whether this node's own group is the one that was formed by mistake. That is the case if this
-   * process formed it, because the other group is then older, or if no other node has joined it. A
-   * recovered or restored group never counts as a mistake.
+   * Whether this node's own group is the one that was formed by mistake. That is the case if no
+   * other node has joined it. It is also the case if this process formed it, because the other
+   * group is then older. A recovered or restored group never counts as a mistake.
    *
    * @param own the status of the local member, which has read its log
    */
@@ -58,7 +58,10 @@ final class SecondGroup {
     return formedByThisProcess || (isAlone && own.term() < RecoveredGroup.TERMS);
   }
 
-  /** Records a message from a member of the other group, given that group's configuration. */
+  /**
+   * Records that a member of the other group has contacted this node. {@code members} is that
+   * group's configuration.
+   */
   void count(NodeId teller, GroupIdentity other, Configuration members) {
     Heard heard = heardOf(other);
     heard.tellers().add(teller);
@@ -69,8 +72,8 @@ final class SecondGroup {
 
   /**
    * Lets this node give up its data: at once if its group never had a leader, otherwise when a
-   * majority of the other group has contacted it. A minority may be left over from an abandoned
-   * group, which could never readmit this node.
+   * majority of the other group has contacted it. A minority is not enough, because it may be left
+   * over from an abandoned group, which could never readmit this node.
    */
   void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
     if (own.term() == 0) {
@@ -102,8 +105,8 @@ final class SecondGroup {
   }
 
   /**
-   * Warns about the other group. Called if this node keeps its own group, so that an operator has
-   * to stop one of the two.
+   * Warns about the other group. Called if this node keeps its own group. An operator then has to
+   * stop one of the two groups.
    */
   synchronized void heard(NodeId teller, GroupIdentity other) {
     boolean isNews = presentWarning() == null;

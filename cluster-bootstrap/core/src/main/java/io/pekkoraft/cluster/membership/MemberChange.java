@@ -67,7 +67,7 @@ public final class MemberChange {
   }
 
   /**
-   * Returns the member of this id, if its process has joined. Only such a member can vote.
+   * Returns the member with this id, if its process has joined. Only such a member can vote.
    *
    * @param advice the text that follows the id in the error message
    * @throws RefusedException if the process has not joined

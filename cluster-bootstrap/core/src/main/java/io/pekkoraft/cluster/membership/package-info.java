@@ -1,7 +1,7 @@
 /**
  * Adds, promotes and removes single members. {@link io.pekkoraft.cluster.membership.MemberChange}
- * is one attempt in one group, and serves the Java API, the HTTP routes and the command {@code
- * raft} alike.
+ * makes one attempt to change the members of one group. The Java API, the HTTP routes and the
+ * command {@code raft} all use it.
  */
 @InternalApi
 @NullMarked

@@ -42,7 +42,8 @@ public final class EmptiedGroup {
       throws IOException {
     this.name = name;
     this.left = parts.getOrDefault(name, List.of());
-    // Current members come first, because set-aside data may belong to a group formed by mistake.
+    // The data of current members comes first. The data that former members have set aside may
+    // belong to a group that was formed by mistake.
     List<GroupIdentity> known = new ArrayList<>(identities(cluster, parts, false));
     known.addAll(identities(cluster, parts, true));
     this.before =
@@ -59,8 +60,9 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Rejects data of an independently formed group. Its members would not accept the replacement,
-   * and that group may even be intact.
+   * Rejects data from a group of this name that was formed independently of {@code newest}. That
+   * group may still be intact, and its members would not accept the new, empty group as its
+   * replacement.
    */
   private void requireOneFormation(GroupIdentity newest) {
     for (Part part : left) {
@@ -71,7 +73,10 @@ public final class EmptiedGroup {
     }
   }
 
-  /** Returns the group's identities according to either the current or the set-aside members. */
+  /**
+   * Returns the group's identities that the surviving data names. It reads the data of former
+   * members if {@code former} is true, and otherwise the data of current members.
+   */
   private List<GroupIdentity> identities(
       String cluster, Map<String, List<Part>> parts, boolean former) throws IOException {
     List<GroupIdentity> known = new ArrayList<>();
@@ -88,8 +93,9 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Returns this partition's epochs in all surviving versions of the placement table. The table is
-   * text, and each command contains the whole table ({@code docs/format.md}).
+   * If this group is a partition of the journal, returns the epochs that the surviving versions of
+   * the placement table list for it. The table is text, and each command contains the whole table
+   * ({@code docs/format.md}).
    */
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();

@@ -32,7 +32,7 @@ public final class FormedGroups {
         }
       }
     } catch (IOException | WalException ruined) {
-      // Ignored, because the damage may be the reason for replacing this directory.
+      // Damage is ignored, because it may be the very reason why this directory is being replaced.
     }
     return groups;
   }

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Preserves a node's other groups when only some groups are restored or recovered. All groups share
- * one write-ahead log, so the whole data directory is rewritten, under the same identity. Immutable
- * files are hard-linked, and take no extra space. All methods block.
+ * one write-ahead log, so the whole data directory is rewritten. It keeps its node id and
+ * incarnation. Immutable files are hard-linked, and take no extra space. All methods block.
  */
 public final class KeptGroups {
   private final Survivor node;
@@ -78,7 +78,7 @@ public final class KeptGroups {
   /**
    * Writes the new data directory.
    *
-   * @param groups writes the groups that take the place of the replaced ones
+   * @param groups writes the restored or recovered groups
    */
   public void write(Path into, DirectoryRewrite.Content groups) throws IOException {
     LocalNode owner = node.owner();

@@ -33,7 +33,10 @@ public final class LostGroup {
 
   private final Part best;
 
-  /** The state of {@link #best}, or of a newer intact log that depends on another node's store. */
+  /**
+   * The state of the newest intact log. That is {@link #best}, unless a newer log cannot be used
+   * because it depends on another node's store.
+   */
   private final NodeState latest;
 
   /** The configuration in {@link #latest}. */
@@ -53,7 +56,7 @@ public final class LostGroup {
   }
 
   /**
-   * @param parts the survivors' data of the group; not empty
+   * @param parts the data that each survivor has for the group; not empty
    * @param first the only node whose store can be used
    * @throws OperatorException if the group cannot be recovered from this data
    */
@@ -83,9 +86,10 @@ public final class LostGroup {
   }
 
   /**
-   * Plans the recovery with the store that yields the newest log. In a tie, the survivor that is
-   * listed first wins. A store outside the data directories is assumed to belong to the first
-   * survivor.
+   * Plans the recovery. A log may depend on its member's store, and only one survivor's store can
+   * be used, so this method chooses the store that yields the newest log. In a tie, the survivor
+   * that is listed first wins. A store outside the data directories is assumed to belong to the
+   * first survivor.
    *
    * @throws OperatorException if the group cannot be recovered with any store
    */
@@ -96,7 +100,7 @@ public final class LostGroup {
         try {
           possible.add(of(parts, survivor.owner()));
         } catch (OperatorException unusable) {
-          // Try the other stores. If none works, the last call below throws again.
+          // Try the other stores. If none works, the fallback below throws the exception again.
         }
       }
     }
@@ -106,8 +110,8 @@ public final class LostGroup {
   }
 
   /**
-   * @throws OperatorException if the current members belong to different groups, or if no log
-   *     identifies the group
+   * @throws OperatorException if the survivors' current data belongs to different groups, or if no
+   *     log identifies the group
    */
   private static GroupIdentity identity(List<Part> parts) {
     List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
@@ -142,9 +146,9 @@ public final class LostGroup {
   }
 
   /**
-   * Returns whether the survivors can elect a leader, so that no recovery is needed. A majority is
-   * not enough: a witness cannot lead, and does not vote for a candidate whose log is behind its
-   * own.
+   * Returns whether the survivors can elect a leader, so that no recovery is needed. A surviving
+   * majority is not enough: a witness cannot lead, and does not vote for a candidate whose log is
+   * behind its own.
    */
   public boolean canElect() {
     return usableMembers(members)
@@ -165,8 +169,9 @@ public final class LostGroup {
   }
 
   /**
-   * Returns whether the lost members could have committed writes without any survivor. Unless the
-   * newest configuration is known to be committed, they may have continued under the previous one.
+   * Returns whether the lost members could have committed writes without any survivor. They may
+   * have done so under the previous configuration too, unless the newest one is known to be
+   * committed.
    */
   private boolean othersMayHaveGoneOn() {
     long changed = latest.configurationPosition().index();
@@ -180,7 +185,7 @@ public final class LostGroup {
   }
 
   /**
-   * Returns the new group's first term, which is above any term that a lost member can have
+   * Returns the new group's first term, which is above any term that a lost member could have
    * reached.
    */
   long term() {
@@ -266,10 +271,11 @@ public final class LostGroup {
         invited);
   }
 
-  /** Copies the store on which the recovered log depends, if it is in a data directory. */
+  /** Copies the store on which the recovered log depends, if that store is in a data directory. */
   public void keepStore(List<Survivor> survivors, GroupDirectory directory) throws IOException {
     if (best.needsStore()) {
-      // A merged log belongs to no survivor, so the store's owner is found by the snapshot files.
+      // A merged log belongs to no survivor, so the store's owner is found as the survivor whose
+      // snapshot files the log uses.
       Survivor holder =
           survivors.stream()
               .filter(

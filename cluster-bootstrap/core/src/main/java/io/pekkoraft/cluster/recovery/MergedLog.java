@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Merges the damaged logs of several members into one log. An entry's chain hash covers all earlier
  * entries, so entries from different members can safely be linked by their hashes.
  *
- * <p>A snapshot file records only the index of its last entry. Snapshots cover only committed
- * entries, so the term and the chain hash can be taken from any member's descriptor for that index,
- * or from the committed entry.
+ * <p>A snapshot file records only the index of its last entry. The term and the chain hash of that
+ * entry are in the snapshot's descriptor, which is stored separately. Snapshots cover only
+ * committed entries, so both values can also be taken from another member's descriptor for that
+ * index, or from the committed entry itself.
  */
 final class MergedLog {
   private final List<Part> parts;
@@ -35,14 +36,16 @@ final class MergedLog {
   private final Set<SurvivingSnapshots> doubtful;
 
   /**
-   * Whether the group was recovered before. If so, a set-aside file may belong to its predecessor.
+   * Whether the group was recovered before. If so, a snapshot file that a former member has set
+   * aside may belong to the group before that recovery.
    */
   private final boolean wasRecovered;
 
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
   /**
-   * Snapshots with a descriptor and a state, by the chain hash of the last entry that they cover.
+   * The snapshots for which both a descriptor and the state have survived. The key is the chain
+   * hash of the last entry that the snapshot covers.
    */
   private final Map<Long, Base> snapshots = new HashMap<>();
 
@@ -108,8 +111,8 @@ final class MergedLog {
    * Returns the newest log without gaps, or null if there is none.
    *
    * @param parts the data of one group, newest log first
-   * @param others data that may belong to another group. It only fills gaps, where a hash proves
-   *     that it fits
+   * @param others data that may belong to another group. It is used only to fill gaps, and only
+   *     where a hash proves that it belongs to this log
    * @param first the only node whose store is available
    */
   static @Nullable Part of(List<Part> parts, List<Part> others, LocalNode first) {
@@ -135,8 +138,8 @@ final class MergedLog {
   /**
    * Finds a snapshot file for this position among all survivors. Returns null if there is none.
    *
-   * @param contentHash identifies the file even in a directory that another group has used; may be
-   *     empty
+   * @param contentHash the hash of the wanted file; empty if unknown. With it, the file can be
+   *     recognized even in a directory that another group has used
    */
   private @Nullable Base base(
       LogPosition position, long chainHash, Configuration members, String contentHash) {
@@ -158,7 +161,8 @@ final class MergedLog {
   }
 
   /**
-   * Follows the chain back from an entry to a snapshot or the first entry. Returns null at a gap.
+   * Follows the chain back from an entry to a snapshot or the first entry. If the chain has a gap,
+   * it falls back on {@link #fromFileAlone}. Returns null if no log can be built.
    */
   private @Nullable Part upTo(LogEntry last, boolean isNewest) {
     Deque<LogEntry> run = new ArrayDeque<>();
@@ -185,8 +189,9 @@ final class MergedLog {
   private @Nullable Part fromFileAlone(List<LogEntry> run, boolean isNewest) {
     Configuration members = parts.get(0).state().configuration();
     for (int covered = run.size(); covered >= 0; covered--) {
-      // A snapshot just before the run gets the run's first term. That is harmless, because no log
-      // of the new group contains that index.
+      // If the snapshot ends just before the run, its term is unknown, so the run's first term is
+      // used. A wrong term is harmless, because no log of the new group contains the entry at that
+      // index.
       LogEntry near = run.get(Math.max(0, covered - 1));
       long index = covered == 0 ? near.index() - 1 : near.index();
       long hash = covered == 0 ? near.previousHash() : near.hash();

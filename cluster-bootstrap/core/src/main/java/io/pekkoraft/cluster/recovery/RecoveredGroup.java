@@ -32,8 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Writes the data of a one-member group that replaces an earlier group. */
 public final class RecoveredGroup {
   /**
-   * The new group's first term is the next multiple of this number. Each term needs an election of
-   * about half a second, so the members of the old group would need years to reach that term.
+   * The new group's first term is the first multiple of this number above the old group's term.
+   * Each term needs an election of about half a second, so the members of the old group would need
+   * years to reach that term.
    */
   public static final long TERMS = GroupIdentity.TERMS;
 
@@ -59,7 +60,7 @@ public final class RecoveredGroup {
     return before.successor(time, term == TERMS);
   }
 
-  /** Returns a term that the old group cannot reach, given its highest known term. */
+  /** Given the old group's highest known term, returns a term that the old group cannot reach. */
   public static long termAfter(long newest) {
     return (newest / TERMS + 1) * TERMS;
   }
@@ -81,7 +82,7 @@ public final class RecoveredGroup {
       List<NodeId> invited)
       throws IOException {
     Identity self = directory.identity();
-    // No address is recorded: the process may run on another machine than before.
+    // No address is recorded: the process may now run on a different machine.
     Configuration alone =
         new Configuration(List.of(new Member(self.node(), self.incarnation(), "")));
     Configuration first =

@@ -35,7 +35,7 @@ public final class RestoredGroups {
   /**
    * Writes the initial data of each group's only member. Blocks.
    *
-   * @param replaced the groups of the data directory that this one replaces
+   * @param replaced the groups in the old data directory, which the new directory replaces
    * @param invited as for {@link RecoveredGroup#write}
    */
   public static void write(

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A survivor's snapshot files for one group, including set-aside ones. Files may be large, so each
- * is verified only on first use.
+ * A survivor's snapshot files for one group, including those that were set aside when a member was
+ * replaced. Files may be large, so each is verified only on first use.
  */
 final class SurvivingSnapshots {
   private static final Pattern NAME =

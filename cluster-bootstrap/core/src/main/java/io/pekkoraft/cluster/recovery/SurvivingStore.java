@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds and copies a store in a survivor's data directory, such as that of the replicated journal.
- * If a log was compacted up to the state in its store, it cannot be recovered without that store.
+ * Finds and copies a member's store, such as the replicated journal's database, in a survivor's
+ * data directory. The store takes the place of a snapshot file, so a log that has been compacted
+ * cannot be recovered without it.
  */
 final class SurvivingStore {
   /** RocksDB never changes a table file, so two directories can share it. */

@@ -60,15 +60,16 @@ public final class Survivor implements AutoCloseable {
   private final List<Part> parts;
 
   /**
-   * A survivor's data of one group.
+   * The data that a survivor has for one group.
    *
    * @param owner the node to which the data belongs
    * @param incarnation the incarnation of the member
    * @param founded the group's initial configuration
-   * @param entries all readable entries. For a damaged log, they may include truncated ones
+   * @param entries all readable entries. For a damaged log, they may include entries that the
+   *     member had truncated
    * @param former true if the member has been replaced by another in this directory
-   * @param whole false if the data is damaged or lacks acknowledged entries, so that the member
-   *     could not take part if it were started
+   * @param whole false if the data is damaged or lacks acknowledged entries. The member could then
+   *     not take part if it were started
    * @param defect the reason why the group cannot be recovered from this data alone, or null
    */
   public record Part(
@@ -222,8 +223,9 @@ public final class Survivor implements AutoCloseable {
   }
 
   /**
-   * Whether the descriptor refers to a commit of the member's own store. Such a descriptor names no
-   * file. A witness's descriptor names none either, so witnesses are excluded.
+   * Whether the descriptor refers to state that the member has committed to its own store. Such a
+   * descriptor names no snapshot file. The same is true of a witness's descriptor, so witnesses
+   * have to be excluded.
    */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
@@ -295,7 +297,10 @@ public final class Survivor implements AutoCloseable {
         .anyMatch(part -> SurvivingStore.exists(path, part.group().group(), part.incarnation()));
   }
 
-  /** Whether this directory has a store of the group. Only the journal keeps one there. Blocks. */
+  /**
+   * Whether this directory has a store for the group. Only the replicated journal keeps its store
+   * in the data directory. Blocks.
+   */
   public boolean hasStoreOf(String group) {
     return hasStoreOf(parts.stream().filter(part -> part.group().group().equals(group)).toList());
   }
@@ -305,8 +310,8 @@ public final class Survivor implements AutoCloseable {
    * log.
    */
   private static boolean hasLostFormation(StoredLog stored) {
-    // A founder's log id has no suffix. Its formation id has one if the member was replaced before
-    // the group was formed.
+    // The persistence id of a founder's log has no incarnation suffix. The id of its formation
+    // events does have one if the member was replaced before the group was formed.
     Founded founded = stored.log().founded();
     String withSuffix =
         JournalSettings.persistenceId(founded.group(), founded.node())

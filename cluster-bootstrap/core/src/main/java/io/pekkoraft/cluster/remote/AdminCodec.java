@@ -53,7 +53,7 @@ final class AdminCodec {
   private static final int TRANSFER_ABORTED = 9;
   private static final int EXPLANATION = 10;
 
-  /** The limit for each list in an explanation, which real ones never reach. */
+  /** The maximum length of each list in an explanation. Real lists are much shorter. */
   private static final int MAX_LINES = 1_000;
 
   private AdminCodec() {}

@@ -16,8 +16,8 @@ import io.pekkoraft.persistence.snapshot.IncomingBackup;
  */
 final class BackupCodec {
   /**
-   * In a request, this byte is appended to a request for the group list, so that older releases
-   * still answer.
+   * A request for the inventory is a request for the list of groups, followed by this byte. Older
+   * releases ignore the byte, and so still answer.
    */
   static final int INVENTORY = 30;
 

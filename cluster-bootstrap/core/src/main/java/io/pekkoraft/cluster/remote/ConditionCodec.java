@@ -4,10 +4,11 @@ import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.layout.Fields;
 
-/** Encodes a node's condition for {@link AdminCodec}. */
+/** Encodes and decodes a {@link RemoteAnswer.Condition} for {@link AdminCodec}. */
 final class ConditionCodec {
   /**
-   * In a request, this byte follows that of the group list, so that older releases still answer.
+   * A request for the condition is a request for the list of groups, followed by this byte. Older
+   * releases ignore the byte, and so still answer.
    */
   static final int CONDITION = 40;
 

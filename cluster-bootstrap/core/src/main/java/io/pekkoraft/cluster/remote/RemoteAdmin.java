@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteAdmin implements Extension {
   /**
-   * The actor system name of a tool that knows a member's host and port, but not its system name.
+   * The name that a tool gives its own actor system when it knows a member's host and port, but not
+   * the member's system name.
    */
   public static final String SEEKER = "pekko-raft-seeker";
 
@@ -55,7 +56,7 @@ public final class RemoteAdmin implements Extension {
     CompletionStage<RemoteAnswer.Init> answer(RemoteQuestion.Init question);
   }
 
-  /** Answers the questions that fetch backups. */
+  /** Answers the requests with which another process fetches backups. */
   public interface Source {
     CompletionStage<RemoteAnswer.Inventory> inventory();
 
@@ -213,7 +214,7 @@ public final class RemoteAdmin implements Extension {
     Map<String, ? extends RaftGroup> present = groups.get();
     List<String> names =
         present.keySet().stream().filter(name -> !systemGroups.contains(name)).sorted().toList();
-    // This version of the answer has room for one system group.
+    // This version of the answer can name only one system group.
     String system = systemGroups.stream().filter(present::containsKey).findFirst().orElse("");
     return new RemoteAnswer.Groups(names, system);
   }
@@ -270,7 +271,8 @@ public final class RemoteAdmin implements Extension {
   }
 
   /**
-   * Returns a stage with the address of the first process that responds through {@link #present}.
+   * Returns a stage with the first address that another process sends to this one with {@link
+   * #present}.
    */
   public CompletionStage<String> presented() {
     return presented;

@@ -19,8 +19,8 @@ public sealed interface RemoteAnswer {
    * unknown group.
    *
    * @param names the sorted names of the application's groups
-   * @param coordination the name of the coordination group; empty if the process has no member of
-   *     it
+   * @param coordination the name of the coordination group; empty if the process runs no member of
+   *     that group
    */
   record Groups(List<String> names, String coordination) implements RemoteAnswer {
 
@@ -37,9 +37,9 @@ public sealed interface RemoteAnswer {
   /**
    * The groups that can be backed up from the process.
    *
-   * @param partitions all journal partitions, including those on other processes. They must be
-   *     backed up at one point in time
-   * @param processes the addresses of the other processes that it knows
+   * @param partitions all journal partitions, including those on other processes. Their backups
+   *     must all show the same point in time
+   * @param processes the addresses of the other processes that the answering process knows
    * @param idle the groups in its data directory whose members do not run
    */
   record Inventory(
@@ -51,10 +51,10 @@ public sealed interface RemoteAnswer {
       implements RemoteAnswer {}
 
   /**
-   * A running member as the source of a backup.
+   * Describes a running member from which a backup could be taken.
    *
    * @param hasState false for a witness, and for a member that no longer applies commands
-   * @param obstacle why the group must not be backed up now; empty if it may
+   * @param obstacle why the group must not be backed up now; empty if a backup is allowed
    */
   record Replica(
       GroupIdentity group,
@@ -67,28 +67,29 @@ public sealed interface RemoteAnswer {
   /**
    * The result of a {@link RemoteQuestion.Backup}.
    *
-   * @param index the result, whose meaning depends on the step. For a read, 0 while the backup is
-   *     still being written
-   * @param failure empty if the step was done
+   * @param index the result, whose meaning depends on the step. For the step {@code READ}, it is 0
+   *     while the backup is still being written
+   * @param failure why the step has failed; empty if it has succeeded
    */
   record Backup(long index, Bytes bytes, String failure) implements RemoteAnswer {}
 
   /**
-   * The condition of a node of an application.
+   * Says whether an application's node is ready, and whether its entities can work.
    *
    * @param cluster the value of {@code pekko-raft.node.cluster}
-   * @param id empty for a client
+   * @param id the node's id; empty for a client
    * @param unready why the node is not ready; empty if it is
-   * @param obstacle why some of its entities cannot work; empty if nothing shows that. Entities can
-   *     use other members, so a node that is not ready need not have an obstacle
+   * @param obstacle why some of its entities cannot work; empty if no such problem is known. It can
+   *     be empty even if the node is not ready, because entities can use the members on other nodes
    */
   record Condition(String cluster, String id, String unready, String obstacle, List<Peer> peers)
       implements RemoteAnswer {}
 
   /**
-   * A process that a node knows, which may be that node itself.
+   * A process that the answering node knows. It may be that node itself.
    *
-   * @param id empty unless it is a member of one of the node's system groups
+   * @param id the process's node id if it is a member of one of the answering node's system groups,
+   *     such as the coordination group; otherwise empty
    * @param inCluster whether it belongs to the node's Pekko Cluster
    * @param unreachable whether that Cluster has marked it as unreachable
    */
@@ -105,10 +106,10 @@ public sealed interface RemoteAnswer {
       implements RemoteAnswer {}
 
   /**
-   * A member as a possible founder of its group.
+   * Says whether a member could take part in forming its group.
    *
-   * @param remark the reason for {@code CANNOT_FORM}. For {@code WAITS}, a description of any
-   *     backup of an earlier history
+   * @param remark for {@code CANNOT_FORM}, the reason. For {@code WAITS}, it describes a backup
+   *     from an earlier epoch of this group, if there is one
    */
   record Founder(long incarnation, Stage stage, String remark) {
 
@@ -123,9 +124,9 @@ public sealed interface RemoteAnswer {
   /**
    * The result of {@link RemoteQuestion.Init}.
    *
-   * @param groups the requested groups that now exist or, if none was requested, the groups that
-   *     could be formed
-   * @param obstacles the reasons why other groups were not formed, or could not be
+   * @param groups the requested groups that now exist. If the request named no group, these are the
+   *     groups that could be formed
+   * @param obstacles the reasons why the remaining groups were not formed, or cannot be formed
    * @param backups descriptions of any earlier backups of the groups that could be formed
    */
   record Init(

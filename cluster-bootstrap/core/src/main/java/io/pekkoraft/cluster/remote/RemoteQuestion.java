@@ -14,20 +14,22 @@ public sealed interface RemoteQuestion {
   record Groups() implements RemoteQuestion {}
 
   /**
-   * Requests the groups that can be backed up. Releases up to 0.3.0 read this as {@link Groups}.
+   * Requests the groups that can be backed up. Releases up to 0.3.0 treat this request as {@link
+   * Groups}.
    */
   record Inventory() implements RemoteQuestion {}
 
   /**
-   * Asks whether the process can work. Releases up to 0.4.0 read this as {@link Groups}, and so
-   * does a process that has neither a Pekko Cluster nor the journal.
+   * Asks whether the process can work. Releases up to 0.4.0 treat this request as {@link Groups},
+   * and so does a process that has neither a Pekko Cluster nor the journal.
    */
   record Condition() implements RemoteQuestion {}
 
   /**
    * One step of fetching a backup from the process.
    *
-   * @param run a random number that all steps of one set have in common
+   * @param run a random number that identifies the run. A run fetches one set of backups, with one
+   *     backup for each group
    * @param attempt the number of the attempt within the run. Steps of earlier attempts are ignored
    * @param position an argument whose meaning depends on the step
    * @param length the number of bytes to read
@@ -39,15 +41,18 @@ public sealed interface RemoteQuestion {
       /** Briefly pause ("hold") new commands on the leader, and answer with its last index. */
       HOLD,
       /**
-       * Begin a backup that includes the entry whose index is the position, and answer with the
+       * Begin a backup that includes the entry at index {@code position}, and answer with the
        * backup's last index. Position 0 allows a stale backup.
        */
       BEGIN,
-      /** Answer with the index of a linearizable read, and end the attempt's hold. */
+      /**
+       * Answer with the index of a linearizable read, and end the pause that this attempt began
+       * with {@link #HOLD}.
+       */
       CONFIRM,
-      /** End the attempt's hold. */
+      /** End the pause that this attempt began with {@link #HOLD}. */
       RELEASE,
-      /** Answer with the backup's bytes from the position on. */
+      /** Answer with the backup's bytes, starting at {@code position}. */
       READ,
       /** The group's backup is no longer needed. */
       CLOSE,
@@ -56,13 +61,13 @@ public sealed interface RemoteQuestion {
       /** The run is over. */
       END,
       /**
-       * Answer with 1 if the group was deleted in the process, and otherwise with 0. A nonzero
-       * position is the maximum age of the deletion, in seconds.
+       * Answer with 1 if the group was deleted in the process, and otherwise with 0. If {@code
+       * position} is not 0, only a deletion within that many seconds counts.
        */
       DELETED,
       /**
-       * {@code raft backup} has stored a complete set. The position is its time, in seconds since
-       * 1970.
+       * {@code raft backup} has stored a complete set of backups. {@code position} is the time of
+       * that set, in seconds since 1970.
        */
       FETCHED
     }
@@ -75,7 +80,7 @@ public sealed interface RemoteQuestion {
   record Why(String group) implements RemoteQuestion {}
 
   /**
-   * Asks whether the process's members could form these groups, and delivers permissions to do so.
+   * Asks whether the process's members could form these groups. It can also permit them to do so.
    *
    * @param groups the group names; empty for every group that runs on all processes
    * @param permitted the founders that may now form a group, by group name

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Session} that the application gets. It moves the application's callbacks off the
- * session's actor, which renews all leases and singletons of the process.
+ * The {@link Session} that the application gets. It runs the application's callbacks outside the
+ * session's actor, because that actor must stay free to renew all leases and singletons of the
+ * process.
  */
 public final class ApplicationSession implements Session {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationSession.class);
@@ -31,8 +32,8 @@ public final class ApplicationSession implements Session {
   }
 
   /**
-   * Returns the session for the library's own callbacks. They never block, and must not wait for
-   * those of the application.
+   * Returns the underlying session, which the library uses for its own callbacks. They never block,
+   * and must not be queued behind the application's callbacks.
    */
   public static Session direct(Session session) {
     return session instanceof ApplicationSession wrapped ? wrapped.direct : session;
@@ -121,7 +122,8 @@ public final class ApplicationSession implements Session {
     }
 
     /**
-     * Releases the name if the callback throws, because it would otherwise stay held but unused.
+     * Runs a callback of the offer, and releases the offered name if the callback throws. This
+     * process would otherwise hold the name without using it.
      */
     private void callOrGiveBack(long token, Runnable callback) {
       call(

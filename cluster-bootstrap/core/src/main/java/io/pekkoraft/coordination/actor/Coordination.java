@@ -22,8 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of the coordination: a session and, if the process has a member of the
- * coordination group, a coordinator.
+ * Starts this process's part of the coordination. That is a {@link Session}, which asks for
+ * singletons and leases. If the process has a member of the coordination group, it also starts a
+ * coordinator, which grants them while that member leads.
  */
 public final class Coordination {
   /** The prefix of singleton names in the coordination table. */
@@ -53,8 +54,8 @@ public final class Coordination {
    *     pekko://system@host:port}, and must be thread-safe. The session asks these members for the
    *     addresses of members that join later
    * @param hosted this process's member, or null in a client
-   * @param begin receives the session id before the session starts, and returns the boot ids of
-   *     earlier runs at the same address that have certainly ended
+   * @param begin receives the session id before the session starts, and returns the boot ids of the
+   *     earlier processes at this address that are known to have ended
    * @return the session, which lives as long as the actor system
    * @throws IllegalStateException if the remoting settings would lose messages
    */
@@ -103,8 +104,8 @@ public final class Coordination {
   }
 
   /**
-   * Maps Pekko's default version to the empty string, to match older releases, which send no
-   * version.
+   * Returns the application's version. Pekko's default version becomes the empty string, so that it
+   * matches older releases of pekko-raft, which send no version.
    */
   private static String appVersion(ActorSystem<?> system) {
     String version = system.settings().config().getString("pekko.cluster.app-version");

@@ -39,7 +39,8 @@ public final class CoordinationSerializer extends FrameSerializer {
   private static final byte REPLY = 2;
 
   /**
-   * The limit on list sizes. Offered and acquired names can each have a held and a released grant.
+   * The limit on list sizes. A session can have the maximum number of names twice, as offered and
+   * as acquired names. Each name can have two grants: one that is held and one that was released.
    */
   private static final int MAX_GRANTS = 4 * MAX_SESSION_NAMES;
 
@@ -198,7 +199,8 @@ public final class CoordinationSerializer extends FrameSerializer {
   }
 
   /**
-   * Omits the address from the path if it is the session's own address, which is the common case.
+   * Writes a singleton's instance. Its actor path usually starts with the session's own address,
+   * and that prefix is then omitted.
    */
   private static void writeInstance(Output output, Instance instance, String home) {
     writeName(output, instance.name());

@@ -25,7 +25,8 @@ public record CoordinationSettings(
 
   /**
    * @param raft the configuration below {@code pekko-raft}
-   * @throws ConfigException naming the key that is missing, of another type or out of range
+   * @throws ConfigException if a key is missing, has the wrong type or is out of range. The
+   *     exception names the key
    */
   public static CoordinationSettings of(Config raft) {
     NodeSettings protocol = SettingsReader.protocol(raft);

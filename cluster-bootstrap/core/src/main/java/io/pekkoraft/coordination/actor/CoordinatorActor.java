@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link Grants} beside a member of the coordination group. While that member leads, it
- * answers the {@link Ping}s of sessions and proposes the decisions. Every member has one, at the
- * same path.
+ * Runs {@link Grants} beside a member of the coordination group. While that member leads, this
+ * actor answers the {@link Ping}s of sessions, and proposes commands that record which session
+ * holds which name. Every member has such an actor, at the same path.
  */
 final class CoordinatorActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorActor.class);
@@ -179,7 +179,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Looks a session up by its path, which stays valid across restarts. Returns null if the
+   * Looks up a session's actor by its path, which stays valid across restarts. Returns null if the
    * session's name is not an address.
    */
   private @Nullable Recipient session(SessionId id) {

@@ -4,7 +4,7 @@ import io.pekkoraft.coordination.Pong;
 import org.apache.pekko.actor.DeadLetterSuppression;
 
 /**
- * A coordinator's answer.
+ * The answer of a {@link CoordinatorActor} to a session's ping.
  *
  * @param from the coordinator's address, to which the session sends its next ping
  */

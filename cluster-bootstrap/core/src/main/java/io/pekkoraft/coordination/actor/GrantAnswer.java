@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Delivers the result of a lease request to the caller before any loss of that lease. In the
- * opposite order, the caller would believe that it still holds the lease. The loss is therefore
- * reported only after the result's callbacks have returned. A callback may do long work under the
- * lease, so that wait is limited to a tenth of the time to live.
+ * Makes sure that the caller gets the result of a lease request before it is told that the lease is
+ * lost. In the opposite order, the caller would believe that it still holds the lease. The loss is
+ * therefore reported only after the result's callbacks have returned. A callback may do long work
+ * under the lease, so the wait for the callbacks is limited to a tenth of the time to live.
  */
 public final class GrantAnswer<T> {
   private static final int PATIENCE_DIVISOR = 10;

@@ -35,10 +35,10 @@ import scala.concurrent.ExecutionContext;
  * and their journal. If no majority will stay up, the member first gives the other processes with
  * singletons a few seconds to begin their shutdown.
  *
- * <p>This actor exists only during a shutdown, so a member detects another process's shutdown by
- * looking up that process's barrier. Singletons never wait for a barrier, so barriers cannot
- * deadlock. Passing the barrier releases no name: a name is released only when its singleton has
- * stopped.
+ * <p>The barrier is this actor. It exists only during a shutdown, so a member detects another
+ * process's shutdown by looking up that process's barrier. Singletons never wait for a barrier, so
+ * barriers cannot deadlock. Passing the barrier does not allow another process to start a
+ * singleton. That is allowed only when the singleton has stopped here.
  */
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
@@ -46,7 +46,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
 
   /**
    * The phases in which the barrier waits. In the last two, a member waits only for other
-   * processes, whose shutdown may be behind its own.
+   * processes, whose shutdown may be in an earlier phase.
    */
   private static final List<String> PHASES =
       List.of(
@@ -58,8 +58,8 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The longest expected gap between the stop signals when Kubernetes or Docker Compose stops all
-   * processes.
+   * The longest expected delay between the stop signals of two processes, when Kubernetes or Docker
+   * Compose stops all of them.
    */
   private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
 
@@ -132,7 +132,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
     PHASES.forEach(phase -> shutdown.addTask(phase, name, () -> tasks.await(phase)));
   }
 
-  /** The tasks of the shutdown, which runs them one after the other. */
+  /** The barrier's shutdown tasks. The coordinated shutdown runs them one after the other. */
   private static final class Tasks {
     private final ExtendedActorSystem system;
     private final Props props;
@@ -242,8 +242,9 @@ final class HandOverBarrier extends AbstractActorWithTimers {
         awaitsAnswer |= !answered.contains(host) && now - awaitedNanos < LOOKUP_TIMEOUT.toNanos();
       }
     }
-    // Wait a little longer after the last need. Stop signals do not reach all processes at once,
-    // and the others still have to learn that the release of a singleton is committed.
+    // Keep waiting for a moment after another process last needed this member. Stop signals do not
+    // reach all processes at once, and the other processes still have to learn that the release of
+    // a singleton is committed.
     boolean isInGrace = now - neededNanos < settings.electionTimeout().toNanos() / 2;
     boolean awaitsHost =
         mayHostFollow && now - neededNanos < LONGEST_SKEW.toNanos() && !doesMajorityStay();

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for leases that wait for an answer, each with its deadline. The session's lock
- * guards them. Notifications of users are returned to the caller, which runs them outside that
- * lock.
+ * Holds the pending requests to acquire or release a lease, each with its deadline. The lock of the
+ * {@link LocalSession} guards them. The methods do not run callbacks, but add them to a list, which
+ * the caller runs outside that lock.
  */
 final class LeaseRequests {
   private record Waiter(

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Session} of a running actor system. A lock guards its state. {@link SessionActor}
- * feeds it pongs and timer ticks, sends its pings, and notifies its users outside the lock.
+ * sends the session's pings to the leader, and passes it the leader's answers (pongs) and timer
+ * ticks. That actor also runs the session's callbacks, outside the lock.
  */
 final class LocalSession implements Session {
   static final String ENDED = "the actor system is ending";
@@ -61,7 +62,8 @@ final class LocalSession implements Session {
   private volatile boolean answered;
 
   /**
-   * @param endedBootIds the boot ids of earlier runs of this process that have certainly ended
+   * @param endedBootIds the boot ids of the earlier processes at this address that are known to
+   *     have ended
    * @param clock a thread-safe monotonic clock, in nanoseconds
    * @param nudge called on any thread when a ping or a notification is due
    */
@@ -319,7 +321,7 @@ final class LocalSession implements Session {
     } else if (event instanceof Resumed resumed) {
       tenure(event.name(), resumed.token(), tell, offer -> offer.resumed(resumed.token()));
     } else if (event instanceof Lost lost) {
-      LOG.warn("'{}' is not this process's any more, token {}", event.name(), lost.token());
+      LOG.warn("'{}' is no longer held by this process, token {}", event.name(), lost.token());
       tenure(event.name(), lost.token(), tell, offer -> offer.lost(lost.token()));
       tenures.remove(event.name());
     } else if (event instanceof Granted granted) {

@@ -4,8 +4,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The coordination group as this process's member knows it. It is used to ignore a coordinator that
- * is left over from before a restore or recovery, whose grants would create a second holder.
+ * The coordination group as this process's member knows it. It is used to ignore a {@link
+ * CoordinatorActor} that is left over from before a restore or recovery. Such a coordinator could
+ * grant a singleton or lease that another process already holds.
  *
  * @param epoch supplies the epoch of the local member, or 0 while it is unknown
  * @param isMemberAt tests whether the local member's log lists a member at an address
@@ -17,7 +18,7 @@ public record OwnGroup(LongSupplier epoch, Predicate<String> isMemberAt) {
 
   /**
    * Returns true if the reply is trusted. A reply from a known member is trusted even without the
-   * right epoch, because older releases send none.
+   * right epoch, because older releases send no epoch.
    */
   boolean mayHaveSent(CoordinatorReply reply) {
     long own = epoch.getAsLong();

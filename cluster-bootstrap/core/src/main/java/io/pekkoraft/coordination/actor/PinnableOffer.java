@@ -2,11 +2,11 @@ package io.pekkoraft.coordination.actor;
 
 import io.pekkoraft.session.Session;
 
-/** An offer that can exempt its name from rebalancing. */
+/** An offer to run a singleton that can exempt the singleton from rebalancing. */
 public interface PinnableOffer extends Session.Offer {
   /**
-   * Returns true if the session ignores the leader's requests to move the name. The name is still
-   * handed over when the process leaves.
+   * Returns true if the session should ignore the leader's requests to move the singleton to
+   * another process. The singleton is still handed over when this process leaves.
    */
   boolean isPinned();
 }

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link LocalSession}, at the same path in every process. It pings the leading
- * coordinator at every interval, or all coordinators while it does not know the leader, and
- * receives their {@link CoordinatorReply}s. It also asks them who the members are, so that it finds
- * a leader that joined after this process was configured.
+ * The actor of a {@link LocalSession}, at the same path in every process. At every interval it
+ * pings the leader's {@link CoordinatorActor}, which answers with a {@link CoordinatorReply}. While
+ * it does not know the leader, it pings the coordinators of all members. It also asks for the
+ * group's members, so that it can find a leader that joined after this process was configured.
  */
 final class SessionActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(SessionActor.class);
@@ -33,8 +33,8 @@ final class SessionActor extends AbstractBehavior<Object> {
   private static final int MAX_UNANSWERED_INTERVALS = 3;
 
   /**
-   * The lack of a coordinator is logged after this many election timeouts, which allows for an
-   * election under load.
+   * If no coordinator has replied for this many election timeouts, the actor logs that. The wait is
+   * long enough for an election under load.
    */
   private static final int SILENT_ELECTION_TIMEOUTS = 10;
 

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of entities and singletons that are not protected by the {@link Gate} or the node lease, or
- * whose shard coordinator has unsafe settings. It inspects actors as they start, because {@link
- * GateCheck} cannot see settings made in code. Thread-safe.
+ * Warns of entities and singletons that are not protected by the {@link Gate} or the node lease. It
+ * also warns if a shard coordinator has unsafe settings. It inspects actors as they start, because
+ * {@link GateCheck} cannot see settings made in code. Thread-safe.
  */
 final class ActorCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -26,7 +26,7 @@ final class ActorCheck {
   private final Set<ActorRef> gated;
   private final Set<String> grantedLeases = ConcurrentHashMap.newKeySet();
 
-  /** The shard regions and managers whose first actor has been checked. */
+  /** The shard regions and singleton managers whose first actor has been checked. */
   private final Set<ActorPath> checked = ConcurrentHashMap.newKeySet();
 
   /**
@@ -110,7 +110,7 @@ final class ActorCheck {
     }
   }
 
-  /** To be called at every interval. */
+  /** Warns of new children that are not gated. Call this periodically. */
   void tick() {
     parents.forEach(
         (parent, advice) -> {

@@ -23,19 +23,22 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link NodeAgent}. It reports to the leader at every interval, or to all members while
- * the leader does not answer directly, and it opens the {@link Gate}.
+ * Runs the {@link NodeAgent}, which renews this node's lease, and opens the {@link Gate} while the
+ * lease is valid. At every interval it sends a report to the leader of the coordination group.
+ * While the leader does not answer directly, it reports to all members, which relay the reports.
  */
 final class AgentActor extends AbstractBehavior<Object> {
   /** After this many reports without a direct reply, reports go to all members. */
   private static final int MAX_UNANSWERED = 2;
 
   /**
-   * Announces that the node is shutting down. The future completes when the log has recorded the
-   * resignation, or when the wait times out. A downed node first stops its entities and singletons,
-   * because Pekko does not wait for them.
+   * Announces that the node is shutting down. The node <em>resigns</em>: it gives up its lease, and
+   * asks to be expelled. The future completes when the log has recorded the expulsion, or when the
+   * wait times out. A downed node first stops its entities and singletons, because Pekko does not
+   * wait for them.
    *
-   * @param limitNanos how long an idle node waits for a leader
+   * @param limitNanos how long the node waits for a leader if its entities and singletons have all
+   *     stopped
    */
   record Resign(CompletableFuture<Done> recorded, long limitNanos)
       implements NoSerializationVerificationNeeded {}
@@ -103,7 +106,8 @@ final class AgentActor extends AbstractBehavior<Object> {
             event -> {
               cluster.onEvent(event, agent);
               if (agent.state() == NodeAgent.State.ENDED) {
-                // Stop messages must pass now, because a downed node can end before the next tick.
+                // The gate must let the stop messages through now, because a downed node can
+                // terminate before the next tick.
                 update(clock.monotonicNanos());
               }
               return this;
@@ -130,8 +134,9 @@ final class AgentActor extends AbstractBehavior<Object> {
       unanswered++;
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
     }
-    // Wait for stopping actors, except after a graceful leave. In that case they have had time to
-    // stop, and the node must end within its removal margin.
+    // Wait until the entities and singletons have stopped, except after a graceful leave. In that
+    // case they have already had time to stop, and the node must end within its removal margin.
+    // That margin is the time for which a node may keep working after its removal.
     boolean awaitsStop = gate.isStopping() && agent.resigned() != Expulsion.Cause.LEFT;
     if (resign != null && (report == null || !awaitsExpulsion(resign, now)) && !awaitsStop) {
       resign.recorded().complete(Done.done());
@@ -144,9 +149,10 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Returns true while the shutdown should wait for the expulsion. An idle node waits even through
-   * an election: without its resignation, the other nodes would assume that it is busy, and start
-   * no actors during the removal margin.
+   * Returns true while the shutdown should wait for the expulsion. A node whose entities and
+   * singletons have all stopped even waits for an election to end. If its resignation were not
+   * recorded, the other nodes would assume that it still works, and would start no actors during
+   * the removal margin.
    */
   private boolean awaitsExpulsion(Resign request, long now) {
     boolean isIdle = agent.resigned() == Expulsion.Cause.LEFT && !agent.hasAbortedWork();
@@ -158,13 +164,13 @@ final class AgentActor extends AbstractBehavior<Object> {
   private Behavior<Object> onEnvelope(DowningEnvelope envelope) {
     if (envelope.message() instanceof Verdict verdict) {
       long now = clock.monotonicNanos();
-      update(now); // Before the reply renews the lease, so that any pause is logged and counted.
+      update(now); // Do this before the lease is renewed, so that any pause is logged and counted.
       boolean wasWaiting = agent.state() == NodeAgent.State.WAITING;
       agent.onVerdict(verdict, now);
       if (wasWaiting && agent.state() == NodeAgent.State.RUNNING) {
         cluster.onFirstLease(getContext().getSelf());
       }
-      // If the leader is of another epoch, keep reporting to all members.
+      // If the leader belongs to another epoch, keep reporting to all members.
       if (!envelope.relayed() && verdict.epoch() == agent.epoch()) {
         leader = envelope.from();
         unanswered = 0;
@@ -180,7 +186,8 @@ final class AgentActor extends AbstractBehavior<Object> {
     resign = request;
     resignedNanos = clock.monotonicNanos();
     agent.resign(Expulsion.Cause.LEFT);
-    // After prepareForFullClusterShutdown, Pekko never stops singletons, so do not warn of them.
+    // After prepareForFullClusterShutdown, Pekko never stops singletons, so do not warn that they
+    // still run.
     if (cluster.isPreparedForFullShutdown() ? agent.hasAbortedEntities() : agent.hasAbortedWork()) {
       status.abortedWork();
     }

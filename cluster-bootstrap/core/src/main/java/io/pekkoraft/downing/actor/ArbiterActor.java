@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Arbiter} beside a member of the coordination group. While the member follows, the
- * actor relays between nodes and the leader, so that a node which is cut from the leader alone
- * keeps its lease.
+ * Runs the {@link Arbiter}, which grants node leases and expels nodes, beside a member of the
+ * coordination group. Nodes renew their leases by sending reports to the leader. While the member
+ * is a follower, this actor relays those reports and their replies. A node therefore keeps its
+ * lease if only its link to the leader is broken.
  */
 final class ArbiterActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -41,7 +42,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private @Nullable NodeId leader;
   private long term;
 
-  /** The number of intervals with relayed reports since the leader's last reply. */
+  /** Counts the ticks at which reports needed relaying, since the leader last replied. */
   private long unanswered;
 
   private boolean needsLeader;
@@ -149,8 +150,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Requests the leadership if the leader ignores reports. A leader of an older release, or with
-   * downing off, would otherwise leave all nodes without leases.
+   * Requests the leadership if the leader ignores reports. A leader that runs an older release, or
+   * has downing turned off, would otherwise leave all nodes without leases.
    */
   private void takeOverIfUnanswered(RaftStatus own) {
     String address = leaderAddress();

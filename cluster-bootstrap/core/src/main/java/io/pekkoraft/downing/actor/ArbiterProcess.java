@@ -12,9 +12,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arbiter's access to its process. It keeps connections to all admitted nodes even while the
- * member is a follower, so that it can tell which nodes have crashed as soon as the member becomes
- * the leader.
+ * Implements {@link ArbiterPort} for a real process. It keeps connections to all Cluster nodes that
+ * the coordination group has admitted, even while the local member is a follower. As soon as that
+ * member becomes the leader, it can therefore tell which nodes have crashed.
  */
 final class ArbiterProcess implements ArbiterPort {
   private final Transport transport;
@@ -46,7 +46,7 @@ final class ArbiterProcess implements ArbiterPort {
     unwatch = transport.watch(() -> watched, closed -> {});
   }
 
-  /** To be called at every interval. */
+  /** Updates the list of admitted nodes, and observes which are alive. Call this periodically. */
   void tick() {
     TableView present = table();
     if (present != seen) {

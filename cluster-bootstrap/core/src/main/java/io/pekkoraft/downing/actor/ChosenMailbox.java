@@ -25,10 +25,11 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Finds the mailbox that an entity or singleton would have without {@link GatedMailbox}.
  *
- * <p>Pekko overwrites the mailbox in an actor's {@code Props} with that of the deployment. The
- * application's {@code Props} survive only in the closure that creates the shard or the singleton's
- * manager. Calling that closure would run the application's factory again, so its fields are read.
- * If these internals of Pekko change, the actor gets the default mailbox.
+ * <p>Pekko overwrites the mailbox in an actor's {@code Props} with the mailbox that the deployment
+ * configuration names. The application's {@code Props} survive only in the closure that creates the
+ * shard or the singleton's manager. Calling that closure would run the application's factory again,
+ * so this class reads the closure's fields instead. If these internals of Pekko change, the actor
+ * gets the default mailbox.
  */
 final class ChosenMailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -49,9 +50,10 @@ final class ChosenMailbox {
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
   /**
-   * Registers the id of {@code DispatcherSelector.sameAsParent} as an alias of the shards'
-   * dispatcher, which singleton managers also use by default. Pekko does not resolve that id for an
-   * actor whose deployment names a mailbox.
+   * Makes {@code DispatcherSelector.sameAsParent} work for entities and singletons. Pekko does not
+   * resolve that selector's dispatcher id if the actor's deployment names a mailbox. So the id is
+   * registered as an alias for the shards' dispatcher, which singleton managers also use by
+   * default.
    */
   static void resolveSameAsParent(ActorSystem system) {
     Config config = system.settings().config();
@@ -116,7 +118,8 @@ final class ChosenMailbox {
     if (value instanceof org.apache.pekko.actor.typed.Props typed) {
       return Adapter.props(Behaviors::empty, typed);
     }
-    // Search only Pekko's closures, because the application's may hold the Props of other actors.
+    // Search only Pekko's closures, because a closure of the application may hold the Props of
+    // other actors.
     boolean isPekkos =
         (value instanceof Function0 || value instanceof Function1)
             && value.getClass().getName().startsWith("org.apache.pekko.cluster.");

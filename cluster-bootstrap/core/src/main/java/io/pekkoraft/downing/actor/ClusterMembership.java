@@ -10,7 +10,10 @@ interface ClusterMembership extends ClusterPort {
 
   ClusterNode self();
 
-  /** False if the node has another downing provider. */
+  /**
+   * Whether the coordination group's log decides which nodes are downed. False if the node uses
+   * another downing provider.
+   */
   boolean logDecides();
 
   /** Returns true if another node was still up when this node last saw the membership. */
@@ -19,10 +22,15 @@ interface ClusterMembership extends ClusterPort {
   /** Returns true if {@code prepareForFullClusterShutdown} was called. Thread-safe. */
   boolean isPreparedForFullShutdown();
 
-  /** The actor has to pass the events to {@link #onEvent}. */
+  /**
+   * Subscribes an actor to the Cluster's events. The actor has to pass them to {@link #onEvent}.
+   */
   void subscribe(ActorRef<Object> actor);
 
-  /** Called when the node's Cluster is known to be the served one. Causes further events. */
+  /**
+   * Called when the node gets its first lease, which proves that the coordination group serves this
+   * node's Cluster. The actor then receives events with the states of the singleton managers.
+   */
   default void onFirstLease(ActorRef<Object> actor) {}
 
   void onEvent(Object event, NodeAgent agent);

@@ -42,9 +42,10 @@ public final class Downing {
    *
    * @param addresses supplies the addresses of the processes that have members
    * @param members supplies the local members by group name
-   * @param hasFailedMember tests whether a local member should take part in its group, but does not
-   * @param askToHandOver asks the coordination group's leader at an address to transfer its
-   *     leadership to a member
+   * @param hasFailedMember tests whether any local member is out of service although it should be
+   *     taking part in its group
+   * @param askToHandOver takes the address of the coordination group's leader and a member's id,
+   *     and asks that leader to transfer the leadership to that member
    */
   public record Groups(
       Supplier<Map<NodeId, String>> addresses,
@@ -125,7 +126,8 @@ public final class Downing {
             settings.agentName(),
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
             envelope -> members.addresses().contains(envelope.from()));
-    // Resign in this phase, because the handover of shards and singletons has ended or timed out.
+    // The node gives up its lease in this phase, because by then the handover of shards and
+    // singletons has ended or timed out.
     String phase = CoordinatedShutdown.PhaseClusterExitingDone();
     long limitNanos = CoordinatedShutdown.get(system).timeout(phase).toNanos() / 5 * 4;
     CoordinatedShutdown.get(system)

@@ -9,7 +9,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the messages of one actor to arbiters and nodes. */
+/**
+ * Sends downing messages to the {@link ArbiterActor}s and {@link AgentActor}s of any process. Each
+ * instance is used by a single actor.
+ */
 final class DowningSender {
   private static final Logger LOG = LoggerFactory.getLogger(DowningSender.class);
   private static final int MAX_RECIPIENTS = 2000;
