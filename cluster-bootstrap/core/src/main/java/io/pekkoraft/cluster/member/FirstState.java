@@ -29,7 +29,7 @@ final class FirstState {
 
   /** Saves the state on the first call. Call this each time before the member's actors start. */
   synchronized void keep() {
-    if (isUsed || stateMachine instanceof DurableState) { // it knows its applied index
+    if (isUsed || stateMachine instanceof DurableState) { // a DurableState needs no reset
       return;
     }
     isUsed = true;

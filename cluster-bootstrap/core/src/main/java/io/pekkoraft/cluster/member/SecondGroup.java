@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the conflict that arises when a node has formed a group alone, because its settings list
- * no other member, and another group with the same name also has it as a member. Such a node cannot
- * tell a lost disk from a first start, so one of the two groups was formed by mistake. Thread-safe.
+ * Resolves a conflict between two groups with the same name. A node whose settings list no other
+ * member has formed one of them alone, and the other group also has that node as a member. Such a
+ * node cannot tell a lost disk from a first start, so one of the two groups was formed by mistake.
+ * Thread-safe.
  *
  * <p>Waiting before forming a group would not prevent the conflict, because a network partition can
  * outlast any wait.

@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of the coordination. That is a {@link Session}, which asks for
- * singletons and leases. If the process has a member of the coordination group, it also starts a
- * coordinator, which grants them while that member leads.
+ * Starts this process's part of the coordination. Every process gets a {@link Session}, which asks
+ * for singletons and leases. A process with a member of the coordination group also gets a
+ * coordinator, which grants singletons and leases while that member leads.
  */
 public final class Coordination {
   /** The prefix of singleton names in the coordination table. */
