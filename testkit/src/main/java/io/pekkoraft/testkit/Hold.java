@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Keeps back the messages of one kind, from its creation until {@link #end}. The messages are kept
- * in the order in which they were sent, and the test can release them in any order.
+ * Keeps back the messages of one kind, from when the hold is created until {@link #end} is called.
+ * The messages are kept in the order in which they were sent, and the test can release them in any
+ * order.
  */
 @StableApi
 public final class Hold<M extends PeerMessage> {

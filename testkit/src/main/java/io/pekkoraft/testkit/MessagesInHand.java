@@ -45,7 +45,7 @@ abstract class MessagesInHand {
     return choices;
   }
 
-  /** Adds a step of the test to the failure report. */
+  /** Records a step of the test, so that a failure report can list it. */
   final void step(String text) {
     simulation.story().step(text);
   }
@@ -132,8 +132,8 @@ abstract class MessagesInHand {
   }
 
   /**
-   * Delays messages of this kind by the additional time {@code by}, so that others overtake them,
-   * until {@link Cluster#heal}.
+   * Adds the delay {@code by} to each message of this kind until {@link Cluster#heal}, so that
+   * other messages overtake it.
    */
   public void delay(Class<? extends PeerMessage> kind, Duration by) {
     step("delay " + kind.getSimpleName() + " by " + Story.seconds(by.toNanos()));
@@ -160,8 +160,8 @@ abstract class MessagesInHand {
   }
 
   /**
-   * Gives each message a random delay of up to {@code longest}, so that messages overtake each
-   * other, until {@link Cluster#heal}.
+   * Makes messages overtake each other until {@link Cluster#heal}, by giving each one a random
+   * delay of up to {@code longest}.
    */
   public void reorder(Duration longest) {
     step("reorder messages by up to " + Story.seconds(longest.toNanos()));
@@ -174,7 +174,7 @@ abstract class MessagesInHand {
     simulation.network().holdNoMore();
   }
 
-  /** Prevents all other members from winning a pre-vote, until {@link #holdNoMore}. */
+  /** Lets only the given member win a pre-vote, until {@link #holdNoMore}. */
   public void onlyMayWin(String name) {
     hold(
         PreVoteReply.class,

@@ -138,7 +138,7 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Kills the process. Its timers and the write in progress are lost, and durable data stays. To
+   * Kills the process. Durable data stays, but the timers and the write in progress are lost. To
    * let that write survive, add it afterwards with {@link #put}.
    */
   public void crash() {
@@ -173,9 +173,9 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Delivers a message from the present process of another member. A follower's reply promises not
-   * to vote for another candidate for {@code holdOffNanos}. If that field is 0, this method sets it
-   * to the election timeout.
+   * Delivers a message from the current process of another member. In a follower's reply, the field
+   * {@code holdOffNanos} says how long the follower will refuse to vote for other candidates. If
+   * that field is 0, this method sets it to the election timeout.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), withStickiness(message)));
@@ -244,7 +244,7 @@ public final class NodeUnderTest {
   /**
    * Fires a timer now, whether it is due or not.
    *
-   * @throws IllegalStateException if the timer is not running; the message lists those that are
+   * @throws IllegalStateException if the timer is not running; the message lists the running timers
    */
   public void fire(Timeout timer) {
     if (!ports.timers().containsKey(timer)) {
@@ -291,7 +291,7 @@ public final class NodeUnderTest {
    *
    * @param results computes the result of each command. It is not called for the protocol's own
    *     entries
-   * @return the applied entries, which is an empty list if none were waiting
+   * @return the applied entries, or an empty list if none were waiting
    */
   public List<LogEntry> apply(Function<LogEntry, byte[]> results) {
     ManualPorts.Applying applying = ports.nextApplying();

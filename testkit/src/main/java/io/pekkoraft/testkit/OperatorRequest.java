@@ -20,8 +20,8 @@ public abstract class OperatorRequest implements ClientRequest {
   }
 
   /**
-   * Called once with the outcome. This method is not abstract, to keep the released subclasses
-   * compatible.
+   * Called once with the outcome. This method is not abstract, so that subclasses that are part of
+   * the released API stay compatible.
    */
   public void answered(Outcome outcome) {}
 

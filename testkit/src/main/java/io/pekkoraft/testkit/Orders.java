@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Runs a test once for each order in which its held messages can arrive. Get it from {@code
- * inEveryOrder} of a cluster, choose the options, and call {@link #run()}.
+ * Runs a test once for each order in which its held messages can arrive. Get an instance from a
+ * cluster's {@code inEveryOrder} method, choose the options, and call {@link #run()}.
  *
  * <pre>{@code
  * cluster.inEveryOrder(grants, heartbeats).orLost().with("crash", () -> cluster.crash("a")).run();
@@ -16,10 +16,10 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>Each order is a new run of the whole test, with a new cluster, a new instance of the test
  * class, and its {@code @BeforeEach} and {@code @AfterEach} methods. So the test must get its
- * cluster from JUnit, and must do the same in each run.
+ * cluster from JUnit, and must behave the same way in each run.
  *
  * <p>Before the first step and after each delivery or action, 10 ms of virtual time pass. Messages
- * that are held meanwhile, such as replies, join the order.
+ * that are held during that time, such as replies, also become part of the order.
  */
 @StableApi
 public final class Orders {
@@ -54,7 +54,8 @@ public final class Orders {
   /**
    * Adds an action that runs once in each order, at any place among the messages.
    *
-   * @param name identifies the action in the steps, and must differ from the other names
+   * @param name identifies the action in the list of steps, and must differ from the names of the
+   *     other actions
    */
   public Orders with(String name, Runnable action) {
     delivery.add(name, action);
@@ -63,7 +64,8 @@ public final class Orders {
 
   /**
    * Limits the number of orders for each seed. If there are more, the kit runs a random sample and
-   * says so. The default is 10,000 for a group, and 200 for the processes of an application.
+   * says so. The default is 10,000 for a {@link Cluster}, and 200 for an {@code
+   * ApplicationCluster}.
    */
   public Orders atMost(int orders) {
     delivery.limit(orders);
@@ -71,24 +73,26 @@ public final class Orders {
   }
 
   /**
-   * Takes the steps of this run's order, and ends the holds.
+   * Delivers the messages and runs the actions in the order chosen for this run, and then stops
+   * holding messages.
    *
    * @return the steps, such as {@code deliver Heartbeat a->b}, {@code lose Heartbeat a->b #2} for
    *     the second such message, {@code copy Heartbeat a->c} for the first of two arrivals, and
    *     {@code run crash} for an action
-   * @throws AssertionError if no message is held, or if the test does not repeat itself
+   * @throws AssertionError if no message is held, or if the test behaves differently when it is run
+   *     again
    */
   public List<String> run() {
     return delivery.run(null);
   }
 
   /**
-   * Takes one given order, for a regression test. After the given steps, the other messages arrive
-   * in the order of sending, and the other actions run.
+   * Runs one given order, for a regression test. After the given steps, the remaining messages
+   * arrive in the order in which they were sent, and the remaining actions run.
    *
-   * @param steps one step on each line, as a failure report prints them. If a step's message is not
-   *     held, one that differs only in its receiver or its sender takes its place. If there is
-   *     none, the step waits until its message is sent
+   * @param steps one step on each line, as a failure report prints them. If the message that a step
+   *     names is not held, the step uses a held message that differs only in its receiver or its
+   *     sender. If there is no such message, the step waits until its message is sent
    * @return all steps, as for {@link #run()}
    * @throws IllegalArgumentException if a step never becomes possible
    */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 /**
  * A JUnit extension that writes a {@link Picture} of each failed test, or of every test with {@code
  * -Draft.picture=all}. The picture shows the last {@link Cluster} or {@code ApplicationCluster}
- * that the test created, even in a field initializer. To use the extension, add
+ * that the test created, even if it was created in a field initializer. To use the extension, add
  * {@code @ExtendWith(PictureExtension.class)} to a class with plain {@code @Test} methods.
  */
 @StableApi

@@ -49,9 +49,9 @@ import org.jspecify.annotations.Nullable;
 @StableApi
 public final class RaftTestKit {
   /**
-   * The default settings of the members: a heartbeat every 100 ms, an election timeout of 1 s, and
-   * a snapshot after each KiB of log. Snapshots are this frequent so that even short tests take
-   * them and send them to lagging members.
+   * The settings that the members use by default in a test: a heartbeat every 100 ms, an election
+   * timeout of 1 s, and a snapshot after each KiB of log. Snapshots are this frequent so that even
+   * short tests take them and send them to lagging members.
    */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -66,7 +66,7 @@ public final class RaftTestKit {
           1024,
           4096);
 
-  /** The values of {@link #SETTINGS} that differ from the defaults. */
+  /** The values of {@link #SETTINGS} that differ from the production defaults. */
   private static final String SETTINGS_AS_HOCON =
       "heartbeat-interval = 100 ms, election-timeout = 1 s, max-append-entries = 64,"
           + " max-inflight-appends = 8, max-command-bytes = 1 MiB, retained-log-bytes = 1 KiB,"
@@ -190,7 +190,7 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy with the command that repeats the run.
+   * Returns a copy whose failure reports show the given command line as the way to repeat the run.
    *
    * @param command the command line that a failure report shows
    */
@@ -284,9 +284,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that compares the members' states by a view instead of by their snapshot bytes.
-   * Use it if equal states can have different snapshots, for example because of the order of a hash
-   * map.
+   * Returns a copy that compares the members' states by a view, which is a value computed from the
+   * state, instead of by their snapshot bytes. Use it if equal states can have different snapshots,
+   * for example because of the order of a hash map.
    *
    * @param ofState returns a view that has value-based {@code equals} and {@code hashCode} and does
    *     not change later
@@ -327,8 +327,8 @@ public final class RaftTestKit {
   }
 
   /**
-   * Like {@link #commands}, for a {@link Replicated} state: the function returns commands of the
-   * definition.
+   * Like {@link #commands}, for a {@link Replicated} state: the function returns the application's
+   * command objects instead of bytes.
    *
    * @throws IllegalStateException if this kit runs no replicated state
    */
@@ -362,7 +362,8 @@ public final class RaftTestKit {
     }
     Simulator simulation = CheckedSimulator.of(members, settings, worst, seed, how);
     if (worst > drift) {
-      // The rates were drawn for the worst clock, but all other clocks must stay within the drift.
+      // The simulator drew random clock rates that deviate by up to `worst`. Scale them down,
+      // because only the clocks set with clock() may deviate by more than `drift`.
       for (SimulatedMember node : simulation.nodes()) {
         node.clock().runAt(1 + (node.clock().rate() - 1) * drift / worst, 0);
       }

@@ -8,7 +8,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 
 /**
  * A member of a {@link Simulation} on its simulated machine. The machine's disk and clock survive a
- * crash. The process, with the production code and a state machine, does not.
+ * crash. The process, which runs the production code and a state machine, does not survive it.
  */
 @StableApi
 public final class SimulatedNode {

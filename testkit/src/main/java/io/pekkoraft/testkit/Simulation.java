@@ -46,7 +46,7 @@ public final class Simulation {
     return simulator;
   }
 
-  /** Returns the same handle on each call for a member, so that tests can compare handles. */
+  /** Always returns the same object for a given member, so that tests can compare the results. */
   SimulatedNode handleOf(SimulatedMember member) {
     return handles.computeIfAbsent(member, SimulatedNode::new);
   }

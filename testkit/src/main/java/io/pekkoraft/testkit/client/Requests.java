@@ -54,8 +54,8 @@ public final class Requests {
   }
 
   /**
-   * Runs blocking code on a new thread, and meanwhile serves the requests of other threads. Virtual
-   * time passes only while a request is pending.
+   * Runs blocking code on a new thread, while the simulation thread serves the requests from that
+   * thread and any others. Virtual time passes only while a request is pending.
    *
    * @param limit the timeout, in real time
    */

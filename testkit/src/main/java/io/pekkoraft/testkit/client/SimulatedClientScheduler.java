@@ -28,8 +28,8 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    // The extra task lets an attempt that times out at the same instant complete the future
-    // first. The attempt's outcome is more specific than this value.
+    // An attempt of the request may time out at the same instant, and its outcome is more specific
+    // than this value. The extra execute() lets that attempt complete the future first.
     schedule(delay, () -> execute(() -> future.complete(value.get())));
   }
 

@@ -61,7 +61,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     simulation.listen(this);
   }
 
-  /** Publishes the member's leadership to other threads after every event. */
+  /** After every event, makes the member's {@link Leadership} visible to other threads. */
   @Override
   public void settled(SimulatedMember changed) {
     if (changed == node) {
@@ -231,7 +231,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     return answer;
   }
 
-  /** Transfers the leadership if the member is the leader, and ends its process. */
+  /** Ends the member's process. If the member is the leader, it first transfers the leadership. */
   @Override
   public synchronized CompletionStage<Done> stop(Duration timeout) {
     if (stopped == null) {
@@ -255,7 +255,10 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     return stopped;
   }
 
-  /** Fails if the member is down. In production, the caller would have died with the member. */
+  /**
+   * Fails if the member is down. In production, the caller runs in the member's process and would
+   * have crashed with it.
+   */
   @Override
   public CompletionStage<RaftStatus> status() {
     CompletableFuture<RaftStatus> answer = new CompletableFuture<>();

@@ -106,7 +106,10 @@ public final class DiskModel {
     }
   }
 
-  /** Creates a disk with durable files, whose ids count from 0 in the order of their names. */
+  /**
+   * Creates a disk on which the given files are durable. The files get the ids 0, 1, 2 and so on,
+   * in the order of their names.
+   */
   public static DiskModel of(Map<String, byte[]> files) {
     DiskModel disk = new DiskModel();
     new TreeMap<>(files)
@@ -191,7 +194,10 @@ public final class DiskModel {
     return image.files();
   }
 
-  /** Returns the files as they would be if names and lengths survived, but no unflushed data. */
+  /**
+   * Returns the files as they would be if all changes to their names and lengths survived, but all
+   * unflushed data were lost.
+   */
   public Map<String, byte[]> imageOfLengths() {
     Image image = new Image(names);
     for (Piece piece : pending) {

@@ -9,7 +9,7 @@ import io.pekkoraft.message.PeerMessage.Forwarded;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.SnapshotPart;
 
-/** Limits the bytes that pass per second. Further bytes queue up. */
+/** Limits how many bytes a simulated link or machine sends per second. Excess bytes are queued. */
 public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 

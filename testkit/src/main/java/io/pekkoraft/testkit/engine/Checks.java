@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The interface between a {@link Simulator} and its invariants. The simulator reports events, and
- * can query facts about the run. Any event may throw an {@link InvariantViolation}. The package
- * {@code invariant} has the implementation.
+ * can query facts about the run. Any method that reports an event may throw an {@link
+ * InvariantViolation}. The package {@code invariant} has the implementation.
  */
 public interface Checks {
 
@@ -78,12 +78,13 @@ public interface Checks {
   /** Returns the checks for the state machine of one process. */
   OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state);
 
-  /** The events of the state machine of one process. */
+  /** Receives the events that occur in one process's state machine. */
   interface OfStateMachine {
     /**
      * Returns a wrapper of the context that records the timers started through it.
      *
-     * @param operation the number of the command that is applied; 0 if there is none
+     * @param operation the number that the test kit gave to the command being applied, or 0 if it
+     *     has none
      */
     CommandContext watched(CommandContext context, long operation);
 
@@ -107,7 +108,7 @@ public interface Checks {
     /** The file of a snapshot is opened for reading. */
     void opensSnapshot(String file, boolean exists);
 
-    /** The state is about to be replaced by that of a snapshot. */
+    /** The state is about to be restored from a snapshot. */
     void restoring();
 
     void restored(SnapshotDescriptor snapshot, long stateIndex);
@@ -119,7 +120,7 @@ public interface Checks {
 
   void answered(Operation operation, Outcome outcome);
 
-  /** Returns the lowest index that a read must see if it begins now. */
+  /** Returns the index up to which a read must reflect the log if the read begins now. */
   long mustSee(SimulatedMember node, ReadConsistency consistency);
 
   void answered(ReadOperation read, Outcome outcome);
@@ -127,7 +128,7 @@ public interface Checks {
   /**
    * A command of a client session is answered.
    *
-   * @param doubtful whether an earlier attempt had an unknown outcome
+   * @param doubtful whether the client was told that the outcome is unknown
    */
   void answeredInSession(long operation, Outcome outcome, boolean doubtful);
 
@@ -158,11 +159,11 @@ public interface Checks {
   /** Returns the newest committed configuration. */
   Configuration committedMembers();
 
-  // --- violations, for the caller to throw; each says how to replay the run
+  // --- methods that create a violation for the caller to throw; it says how to replay the run
 
   InvariantViolation violation(String invariant, String what);
 
-  /** Reports an application's own exception, which is the cause of the violation. */
+  /** Creates a violation for an exception that the application's state machine has thrown. */
   InvariantViolation violation(SimulatedMember node, StateMachineFailure failure);
 
   /**

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members whose data directory was copied to another machine, where a second process runs with the
- * same id. Each sender is routed to one of the two processes.
+ * Tracks the members whose data directory was copied to another machine, where a second process
+ * runs with the same id. Each sender's messages to that id go to only one of the two processes.
  */
 public final class CopiedMembers {
   private final Simulator simulation;
@@ -30,7 +30,7 @@ public final class CopiedMembers {
   /**
    * Copies a member's disk to a free machine.
    *
-   * @return the duplicate, which is not started and has no routes to it yet
+   * @return the duplicate. It is not started, and no sender's messages are routed to it yet
    */
   public SimulatedMember copy(SimulatedMember member) {
     int index = simulation.nodes().size() + copies.size();

@@ -3,7 +3,10 @@ package io.pekkoraft.testkit.engine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The pending events, ordered by virtual time and then by the order of scheduling. */
+/**
+ * The pending events, ordered by virtual time. Events with the same time stay in the order in which
+ * they were scheduled.
+ */
 public final class EventQueue {
 
   /**

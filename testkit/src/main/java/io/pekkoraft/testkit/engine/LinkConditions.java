@@ -6,8 +6,8 @@ import java.util.SplittableRandom;
  * The loss, duplication and delay of messages on a one-way link.
  *
  * @param drop the probability that a message is lost
- * @param duplicate the probability that a message is duplicated. A duplicated message gets a third
- *     copy with the same probability
+ * @param duplicate the probability that a message is duplicated. With the same probability, a
+ *     duplicated message is also delivered a third time
  * @param reorder whether messages may overtake each other
  * @param tail the probability of an additional delay of up to {@code tailNanos}
  */

@@ -29,8 +29,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports of a {@link NodeUnderTest}. They only record the member's requests, which the test then
- * answers.
+ * The {@link NodePorts} of a {@link NodeUnderTest}. They only record the member's requests, which
+ * the test then answers.
  */
 public final class ManualPorts implements NodePorts, NodeObserver {
 

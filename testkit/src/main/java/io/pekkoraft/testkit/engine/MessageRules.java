@@ -16,7 +16,7 @@ public final class MessageRules {
    * @param lost whether matching messages are dropped
    * @param copies the number of additional copies to deliver
    * @param delayNanos a fixed delay in addition to that of the link
-   * @param upToNanos the limit of a further random delay, which reorders messages
+   * @param upToNanos the upper limit of a further random delay, which reorders messages
    */
   private record Rule(
       Predicate<Envelope> matches, boolean lost, int copies, long delayNanos, long upToNanos) {}

@@ -18,7 +18,7 @@ public final class SimulatedDatabase {
   private final Deque<Committed> newestFirst = new ArrayDeque<>();
   private boolean older;
 
-  /** Returns whether the database has lost commits, and has made none since. */
+  /** Returns whether the database has lost commits and has not committed anything since then. */
   boolean isOlder() {
     return older;
   }

@@ -17,9 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's durable data, which is exactly the data that would survive a crash now. Besides the
- * batches, this class keeps the hard state and the log that result from them. It computes those
- * independently of the member's recovery code, so that the two can be compared.
+ * A member's durable data, which is exactly the data that would survive a crash now. This class
+ * keeps the written batches, and computes the hard state and the log from them. It does not use the
+ * member's recovery code for that, so its results can be compared with the state that the member
+ * recovers.
  */
 public final class SimulatedDisk {
   private final Founded founded;
@@ -142,7 +143,7 @@ public final class SimulatedDisk {
 
   /**
    * Stores a snapshot's descriptor. Recovery then starts from that snapshot and skips the batches
-   * that it replaces, except for the newest batch.
+   * that the snapshot covers. It never skips the newest batch.
    *
    * @return false if the stored snapshot is at least as new
    */
@@ -158,8 +159,8 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Deletes the batches that the snapshot covers and that end before {@code firstIndex}. The part
-   * of the log that {@code kept} reserves for absent members stays.
+   * Deletes the batches that the snapshot covers and that end before {@code firstIndex}. It does
+   * not delete the entries that {@code kept} reserves so that absent members can catch up.
    */
   void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
@@ -275,7 +276,10 @@ public final class SimulatedDisk {
     return receivedLength;
   }
 
-  /** Compares content and position, but not the file name. */
+  /**
+   * Returns whether this snapshot is the one being received. It compares the content hash and the
+   * log position, but not the file name.
+   */
   private boolean isReceiving(SnapshotDescriptor snapshot) {
     return receiving != null
         && receiving.contentHash().equals(snapshot.contentHash())

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedLinks {
   private static final int RECENT = 32;
 
-  /** Artery's {@code maximum-frame-size}, unless the settings require a larger one. */
+  /**
+   * Artery's default {@code maximum-frame-size}. It applies unless the settings need larger frames.
+   */
   private static final int USUAL_FRAME = 256 * 1024;
 
   /** The maximum number of machines that can join during a run. */
@@ -144,7 +146,8 @@ public final class SimulatedLinks {
   }
 
   /**
-   * Sets the recorder, which sees each message after {@link #setWire the wire}, even a lost one.
+   * Sets the recorder. It sees every message, including those that are then lost, after the
+   * function from {@link #setWire} has been applied.
    */
   public void recordWith(Consumer<Envelope> recorder) {
     this.recorder = recorder;
@@ -264,7 +267,8 @@ public final class SimulatedLinks {
   /**
    * Simulates the transmission of a message that is not part of the Raft protocol.
    *
-   * @param deliverAt called with the arrival time of each copy: never, once or twice
+   * @param deliverAt called with the arrival time. It is not called if the message is lost, and is
+   *     called twice if the message is duplicated
    */
   public void carry(int from, int to, LongConsumer deliverAt) {
     Link link = links[from][to];
@@ -319,7 +323,7 @@ public final class SimulatedLinks {
 
   // --- holding
 
-  /** Messages that match are kept back from now on, in order. */
+  /** From now on, keeps back the messages that match the filter, in the order of sending. */
   public void hold(Predicate<Envelope> filter) {
     holds.add(filter);
   }
@@ -328,7 +332,7 @@ public final class SimulatedLinks {
     return rules;
   }
 
-  /** Ends one hold, and returns false if it had ended before. */
+  /** Removes a filter that was passed to {@link #hold}. Returns false if it was already removed. */
   public boolean holdNoMore(Predicate<Envelope> filter) {
     return holds.remove(filter);
   }
@@ -343,7 +347,7 @@ public final class SimulatedLinks {
   }
 
   /**
-   * Delivers held messages that match, in order, now.
+   * Immediately delivers the held messages that match the filter, oldest first.
    *
    * @param limit the maximum number of messages to deliver
    * @return the number of delivered messages

@@ -31,8 +31,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on its simulated machine. The disk and the clock survive a crash. The process, with the
- * production role and the state machine, does not.
+ * A member on its simulated machine. The disk and the clock survive a crash. The process, which
+ * runs the production role and the state machine, does not survive it.
  */
 public final class SimulatedMember {
   private final Simulator simulation;
@@ -49,7 +49,7 @@ public final class SimulatedMember {
   private @Nullable Role role;
   private boolean damaged;
 
-  /** The lost disks, by incarnation. */
+  /** The disks that this member has lost, by incarnation. */
   private final Map<Long, SimulatedDisk> lost = new HashMap<>();
 
   private boolean knowsItsLoss;
@@ -117,8 +117,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Returns the disk of the incarnation that the given configuration lists for this member. That
-   * disk may have been lost since. It is still returned, because the votes and acknowledgements
+   * Returns the disk of the incarnation that the given configuration lists for this member. The
+   * disk is returned even if the member has lost it by now, because the votes and acknowledgements
    * stored on it remain valid.
    */
   public SimulatedDisk promised(Configuration members) {
@@ -228,7 +228,7 @@ public final class SimulatedMember {
     simulation.tell(listener -> listener.processChanged(this));
   }
 
-  /** Gives a member that is down an empty disk and a new incarnation. */
+  /** Gives the member an empty disk and a new incarnation. The member must be down. */
   public void wipe() {
     if (isRunning()) {
       throw new IllegalStateException(id() + " runs");
@@ -259,7 +259,7 @@ public final class SimulatedMember {
     knowsItsLoss |= hardState.needsReadmission();
   }
 
-  /** Replaces the disk of a member that is down with an older copy. Newer data is lost. */
+  /** Replaces the disk with an older copy, so that newer data is lost. The member must be down. */
   public void putBack(SimulatedDisk copy) {
     if (isRunning()) {
       throw new IllegalStateException(id() + " runs");
@@ -286,7 +286,9 @@ public final class SimulatedMember {
     return running;
   }
 
-  /** Returns whether a process is running that accepts events for this boot id. */
+  /**
+   * Returns whether a process with this boot id is running. {@code ANY_BOOT} matches any process.
+   */
   boolean runs(long bootId) {
     SimulatedProcess running = process;
     return running != null && (bootId == EventQueue.ANY_BOOT || bootId == running.bootId());
@@ -340,7 +342,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Defers the event and returns true if the process is paused. */
+  /** If the process is paused, defers the event and returns true. */
   boolean defers(EventQueue.Event event) {
     if (paused) {
       backlog.addLast(event);
@@ -407,21 +409,24 @@ public final class SimulatedMember {
     return stopped == null ? 0 : stopped.index();
   }
 
-  /** Returns the cause of a stall that the process last reported. */
+  /** Returns the kind of stall that the process last reported, such as a stalled disk. */
   public StallDetector.Trouble trouble() {
     Subsystems present = runtime;
     return present == null ? StallDetector.Trouble.NONE : present.stalls().reported();
   }
 
-  /** Returns the factor by which the process has lengthened its election rounds, usually 1. */
+  /**
+   * Returns the factor by which the process has lengthened the timeouts of its elections. It is
+   * usually 1.
+   */
   public long roundFactor() {
     Subsystems present = runtime;
     return present == null ? 1 : present.rounds().lengthened(1);
   }
 
   /**
-   * Returns the leaders whose mismatched election timeouts this process has reported in an alarm,
-   * with those timeouts.
+   * A process raises an alarm if a leader's election timeout differs from its own. This method
+   * returns the timeouts that this process has reported, by leader.
    */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;

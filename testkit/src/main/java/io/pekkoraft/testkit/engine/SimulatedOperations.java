@@ -50,9 +50,9 @@ public final class SimulatedOperations {
   }
 
   /**
-   * Proposes a command that consists of a new number and the given bytes.
+   * Proposes a command that consists of the next command number, followed by the given bytes.
    *
-   * @param onlyInTerm {@link io.pekkoraft.message.ClientRequest#onlyInTerm}
+   * @param onlyInTerm the only term in which the command may be appended, or 0 for any term
    * @param then receives the outcome
    */
   public Operation propose(

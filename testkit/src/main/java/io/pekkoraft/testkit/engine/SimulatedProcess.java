@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member, from start to crash. It implements the ports of the roles on virtual time,
- * and passes each call to its storage, timers, transport or state machine. After the crash, calls
- * have no effect.
+ * One run of a member, from start to crash. It implements {@link NodePorts} on virtual time, and
+ * passes each call to the simulated storage, timers, transport or state machine. After the crash,
+ * calls have no effect.
  */
 public final class SimulatedProcess implements NodePorts {
   private final Simulator simulation;
@@ -55,7 +55,8 @@ public final class SimulatedProcess implements NodePorts {
     this.timers = new SimulatedTimers(simulation, node, this);
     this.machine = new SimulatedStateMachine(simulation, node, this);
 
-    boolean isCopy = simulation.network().copies().isCopy(node); // a copy has another address
+    boolean isCopy =
+        simulation.network().copies().isCopy(node); // a copy is not at the member's address
     this.transport =
         simulation.options().usesTransport() && !isCopy
             ? new SimulatedTransport(simulation, node, this)

@@ -131,8 +131,8 @@ final class SimulatedStateMachine {
   }
 
   /**
-   * Runs a task and handles exceptions from the application's state machine. Any task can get one,
-   * because the checks call the state machine to compare states.
+   * Runs a task and handles exceptions from the application's state machine. Such an exception can
+   * occur in any task, because the invariant checks call the state machine to compare states.
    */
   private void guarded(Runnable work) {
     try {
@@ -168,7 +168,10 @@ final class SimulatedStateMachine {
     enqueue(() -> tell(applier.apply(entries, requests)));
   }
 
-  /** Passes the applier's report to the member, or reports an exception of the application. */
+  /**
+   * Passes the applier's report to the member. If the report contains an exception from the
+   * application's state machine, this method calls {@link #failed} instead.
+   */
   private void tell(@Nullable NodeCommand report) {
     if (report instanceof NodeCommand.StateMachineFailed failed
         && failed.cause() instanceof StateMachineFailure failure) {
@@ -395,7 +398,10 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** Commits the state to the member's {@link SimulatedDatabase}, and rolls it back from there. */
+  /**
+   * Commits the state to the member's {@link SimulatedDatabase}. A rollback reloads the newest
+   * commit from that database.
+   */
   private final class Store implements DurableState {
     private final byte[] first = written();
     private final Runnable wentBack;

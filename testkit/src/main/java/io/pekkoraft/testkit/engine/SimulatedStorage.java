@@ -61,14 +61,17 @@ public final class SimulatedStorage {
   private void recovered() {
     if (node.disk().hardState().needsReadmission()) {
       invariants.expectFailure(node);
-      node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // like RecoveryCheck
+      node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // as in production
       return;
     }
     node.deliver(new NodeCommand.Recovered(unloaded(node.disk().read())));
     invariants.recovered(node);
   }
 
-  /** Applies the {@link UnloadRule} to the recovered batches, as recovery does in production. */
+  /**
+   * Drops from memory those recovered commands that the {@link UnloadRule} selects, as recovery
+   * does in production.
+   */
   private RecoveredLog unloaded(RecoveredLog log) {
     UnloadRule.Start start = new UnloadRule(simulation.settings().retainedLogBytes()).start();
     SnapshotDescriptor newest = log.newestSnapshot();
@@ -76,7 +79,7 @@ public final class SimulatedStorage {
     return new RecoveredLog(log.founded(), log.snapshot(), batches, log.fresh());
   }
 
-  /** A write that is in flight at the crash is stored or lost. */
+  /** Decides whether the write that is in flight at the crash is stored or lost. */
   void crash() {
     LogBatch inFlight = writing;
     if (inFlight != null) {

@@ -15,7 +15,10 @@ public final class SimulatedTimers {
 
   private long lateTimerNanos;
 
-  /** A temporary clock offset that makes the leader's last message seem old. */
+  /**
+   * How far {@link #fireElectionTimer} has temporarily put the clock ahead, so that the leader's
+   * last message seems old.
+   */
   private long aheadNanos;
 
   SimulatedTimers(Simulator simulation, SimulatedMember node, SimulatedProcess process) {

@@ -108,7 +108,10 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     wires.breakOff(new Host(simulation, other));
   }
 
-  /** Makes the current connections to a member drop all outgoing data. Neither end notices. */
+  /**
+   * Drops all data that this process sends on its current connections to the given member. Neither
+   * end notices.
+   */
   public void silence(SimulatedMember to) {
     wires.silence(new Host(simulation, to));
   }
@@ -193,8 +196,8 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   }
 
   /**
-   * Notifies the member only if its group may sleep when idle. In other runs the extra event is not
-   * needed, and would change the runs that known seeds produce.
+   * Notifies the member only if its group may sleep when idle. Otherwise the member does not need
+   * the notification, and the extra event would change the runs that known seeds produce.
    */
   @Override
   public void contactChanged(String name) {

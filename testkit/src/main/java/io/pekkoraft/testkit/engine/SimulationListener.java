@@ -38,7 +38,7 @@ public interface SimulationListener {
   /** A message that arrived during a pause is rescheduled under the new id {@code now}. */
   default void waited(long flight, long now) {}
 
-  /** A member is handed a copy of a message. */
+  /** A copy of a message is delivered to a member. */
   default void arrived(long flight, SimulatedMember node, Envelope envelope) {}
 
   /** A member is about to handle a local event, such as a timer or a completed write. */
@@ -61,7 +61,7 @@ public interface SimulationListener {
   /** The member rejects the message that has just arrived. */
   default void refused(SimulatedMember node, IdentityRule.Verdict verdict) {}
 
-  /** A machine was added, whose process may become a member. */
+  /** A machine was added. Its process may later become a member of the group. */
   default void joined(SimulatedMember node) {}
 
   /** A process starts, ends, is paused or resumes. */

@@ -61,7 +61,7 @@ public final class Simulator {
 
   /**
    * @param size the number of members, which are named a, b, c and so on
-   * @param witnesses how many of the last members are witnesses
+   * @param witnesses how many members are witnesses, counted from the end of that list
    * @param others the number of additional machines that run no member
    * @param drift the largest fraction by which a clock may run fast or slow
    * @param replay the command that repeats this run, for the failure report
@@ -438,7 +438,8 @@ public final class Simulator {
   }
 
   /**
-   * Returns the message of a violation. It has the events unless a JUnit extension reports them.
+   * Returns the message for an invariant violation. The message includes the run's last events,
+   * unless a JUnit extension reports them separately.
    */
   public String report(String invariant, String what) {
     return story.isReportedSeparately() ? summary(invariant, what) : fullReport(invariant, what);

@@ -63,7 +63,8 @@ public final class SimulatorOptions {
   }
 
   /**
-   * Turns off the checks of leases, for a run that deliberately breaks the assumptions of leases.
+   * Turns off the lease checks, for a run that deliberately breaks the assumptions on which leases
+   * rely.
    */
   public void expectNoLeases() {
     driftsBeyondBound = true;
@@ -76,7 +77,8 @@ public final class SimulatorOptions {
 
   /**
    * Gives each member its own settings at each start. The heartbeat interval and the election
-   * timeout may vary, but no timeout may exceed that of {@link Simulator#settings}.
+   * timeout may vary, but no member's election timeout may exceed the one in {@link
+   * Simulator#settings}.
    */
   public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
     settingsAtNextStart = atNextStart;

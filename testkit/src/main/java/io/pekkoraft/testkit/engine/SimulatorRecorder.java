@@ -27,21 +27,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the protocol simulator for a picture, in which each member has a lane. The
- * simulator hands a member one event at a time, so each event is one step of the picture.
+ * Records a run of the protocol simulator for a {@code Picture}, which is a diagram with one
+ * timeline (lane) for each member. The simulator delivers one event at a time, so each event is one
+ * step of the picture.
  */
 public final class SimulatorRecorder extends RunRecorder implements SimulationListener {
   private final Simulator simulation;
 
-  /** The member of each lane, by its index. */
+  /** The member that each lane shows, by the index of the lane. */
   private final Map<Integer, SimulatedMember> members = new HashMap<>();
 
   private final Map<Long, Message> flights = new HashMap<>();
   private final IdentityHashMap<Envelope, Message> held = new IdentityHashMap<>();
 
   /**
-   * The messages sent during the present event. A message that appears twice was duplicated by the
-   * network.
+   * The messages sent during the present event. If the same envelope is reported twice during the
+   * event, the network has duplicated it.
    */
   private final IdentityHashMap<Envelope, Message> newest = new IdentityHashMap<>();
 
@@ -66,7 +67,10 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     recordCuts();
   }
 
-  /** Returns the member's lane. A copied member gets a new lane when it first appears. */
+  /**
+   * Returns the member's lane. A duplicate process, which runs on a copy of a member's disk, gets a
+   * new lane when it first appears.
+   */
   private int lane(SimulatedMember node) {
     while (recording().lanes().size() <= node.index()) {
       recording().addLane(node.id().value() + ", copied");
@@ -315,7 +319,8 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
   }
 
   /**
-   * Notes the commit in the current step, which belongs to the first member to commit the entry.
+   * Adds a note about the commit to the current step. That step is in the lane of the member that
+   * commits the entry first.
    */
   @Override
   public void committed(LogEntry entry) {

@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.engine;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.testkit.search.Story;
 
-/** Adds the members' changes of role to the story of a test. */
+/** Adds the members' role changes to a test's {@link Story}, which a failure report prints. */
 public record StoryListener(Story story) implements SimulationListener {
   @Override
   public void roleChanged(

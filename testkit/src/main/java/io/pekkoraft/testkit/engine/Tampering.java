@@ -4,7 +4,9 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.function.BiFunction;
 
-/** Breaks a simulation deliberately, to test that the invariants detect it. */
+/**
+ * Makes a simulation behave wrongly on purpose, to test that the invariant checks detect the error.
+ */
 public final class Tampering {
   private boolean confirmsEarly;
   private BiFunction<SimulatedMember, Envelope, Envelope> onArrival = (node, envelope) -> envelope;
@@ -28,7 +30,7 @@ public final class Tampering {
     return onArrival.apply(node, sent);
   }
 
-  /** Replaces the ports of each new process. */
+  /** Replaces the {@link NodePorts} of each new process. */
   public void withPorts(BiFunction<SimulatedMember, NodePorts, NodePorts> change) {
     ports = change;
   }

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most recent events of a run, for reports, and a hash over all events, which is equal for two
- * runs of one seed. Lines are formatted only when they are read.
+ * Keeps the most recent events of a run, for failure reports. An event is formatted as a line of
+ * text only when it is read. This class also keeps a hash of all events, which is equal for two
+ * runs with the same seed.
  */
 final class Trace {
   private record Line(long timeNanos, @Nullable SimulatedMember node, Object what) {}
@@ -37,7 +38,7 @@ final class Trace {
     ring[(int) (count++ % ring.length)] = new Line(timeNanos, node, what);
   }
 
-  /** Mixes a number that the run depends on into the hash. */
+  /** Mixes a value from the run, such as a time or a term, into the hash. */
   void mix(long value) {
     hash = Long.rotateLeft(hash ^ (value * 0x9E3779B97F4A7C15L), 29) * 0xBF58476D1CE4E5B9L;
   }

@@ -14,9 +14,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a process on a simulated network. A message on a connection is subject to the
- * network's faults like any other. Control signals, such as opening and closing a connection, have
- * a fixed delay, so that they consume no random numbers.
+ * The connections of a process on a simulated network. The network's faults affect a message on a
+ * connection as they affect any other message. Control signals, such as opening and closing a
+ * connection, have a fixed delay, so that they consume no random numbers.
  */
 @InternalApi
 public final class Wires implements Connections {
@@ -43,19 +43,19 @@ public final class Wires implements Connections {
     /** Returns whether the process has ended. */
     boolean isOver();
 
-    /** Runs a task in this process now, or when it resumes if it is paused. */
+    /** Runs a task in this process now. If the process is paused, the task runs when it resumes. */
     void run(Runnable task);
 
     /** Runs a task in this process after the current task. */
     void execute(Runnable task);
 
-    /** Runs a task in this process after a delay on its own clock. */
+    /** Runs a task in this process after a delay, which is measured on the process's own clock. */
     void after(long ownNanos, Runnable task);
 
     /** Runs a task after a delay, even if this process is paused or has ended. */
     void outside(long afterNanos, Runnable what);
 
-    /** Sends a message on a connection, and calls {@link Wire#carried} when it arrives. */
+    /** Sends a message on a connection, and calls {@link Wire#carried} when the message arrives. */
     void send(Host to, OutgoingMessage letter, Wire by);
 
     /** Returns the number of bytes that are queued for the given machine. */
@@ -120,7 +120,10 @@ public final class Wires implements Connections {
     List.copyOf(open).forEach(Wire::close);
   }
 
-  /** Makes the current connections to a machine drop all outgoing data. Neither end notices. */
+  /**
+   * Drops all data that this process sends on its current connections to the given machine. Neither
+   * end notices.
+   */
   public void silence(Host to) {
     open.stream().filter(wire -> wire.leadsTo(to)).forEach(wire -> wire.silent = true);
   }
@@ -159,7 +162,7 @@ public final class Wires implements Connections {
         });
   }
 
-  /** The end of a connection that belongs to this process. */
+  /** This process's end of a connection. */
   public final class Wire implements Connection {
     private @Nullable Wire other;
     private @Nullable Listener listener;
@@ -225,7 +228,7 @@ public final class Wires implements Connections {
     }
 
     /**
-     * A message has arrived at the other end.
+     * Called when a message has arrived at the other end.
      *
      * @return false if that end is closed, so that the message is lost
      */

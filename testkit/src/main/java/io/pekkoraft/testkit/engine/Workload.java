@@ -46,18 +46,21 @@ public final class Workload {
   private @Nullable Function<RandomGenerator, byte[]> commands;
   private Function<byte[], String> words = BytesText::of;
 
-  /** Makes members also apply the commands to a coordination table, the state machine of leases. */
+  /** Makes members also apply the commands to a coordination table, which records the leases. */
   public void useTables() {
     states = version -> new HashedState(true, version, ballastBytes);
   }
 
-  /** Replaces the default hashed state with an application's state, created at each start. */
+  /**
+   * Makes members run an application's state instead of the default {@link HashedState}. The
+   * supplier is called whenever a member starts.
+   */
   public void runApplication(Supplier<ApplicationState> newState) {
     states = version -> newState.get();
     application = true;
   }
 
-  /** Like {@link #runApplication}, with the id of the starting member. */
+  /** Like {@link #runApplication}, but the function receives the id of the member that starts. */
   public void runApplicationOf(Function<NodeId, ApplicationState> newState) {
     ofMembers = newState;
     application = true;
@@ -76,12 +79,12 @@ public final class Workload {
     return captures;
   }
 
-  /** Pads the snapshots of hashed states with this many bytes. */
+  /** Pads each snapshot of a {@link HashedState} with this many bytes. */
   public void enlarge(int bytes) {
     ballastBytes = bytes;
   }
 
-  /** Members keep their states in databases. */
+  /** Makes members keep their states in databases. */
   public void keepOnDisk() {
     onDisk = true;
   }
@@ -91,8 +94,8 @@ public final class Workload {
   }
 
   /**
-   * Returns whether this member's database may lose commits. Only one member's database may, so
-   * that the other members can always supply the lost state.
+   * Returns whether this member's database may lose commits. That is allowed for only one member,
+   * so that the other members can always supply the lost state.
    */
   public boolean mayLoseState(SimulatedMember node) {
     return onDisk && node.index() == 1;
@@ -124,8 +127,8 @@ public final class Workload {
   }
 
   /**
-   * Describes the command in a payload, or returns an empty string if it has none of an
-   * application.
+   * Describes the application's command in a payload. Returns an empty string if the payload
+   * contains no such command.
    */
   String describe(LogEntry.Kind kind, byte[] payload) {
     byte[] numbered = application ? numberedCommand(kind, payload) : new byte[0];
@@ -153,7 +156,10 @@ public final class Workload {
     return request instanceof SessionRequest.Command inSession ? inSession.command() : new byte[0];
   }
 
-  /** Describes a command as the application has written it. */
+  /**
+   * Describes a command. The argument is the application's own bytes, without the command number
+   * that the test kit puts in front of them.
+   */
   public String describeCommand(byte[] command) {
     try {
       return shortened(words.apply(command), command);
@@ -171,7 +177,7 @@ public final class Workload {
         .formatted(text.substring(0, MAX_DESCRIPTION_LENGTH), command.length, hash);
   }
 
-  /** Sets the version of a member's hashed state, from its next start on. */
+  /** Sets the version of a member's {@link HashedState}, from the member's next start on. */
   public void upgrade(NodeId member, int version) {
     versions.put(member, version);
   }
@@ -191,7 +197,8 @@ public final class Workload {
   public void upgrade(NodeId member, Supplier<? extends StateMachine> newStateMachine) {
     if (!application) {
       throw new IllegalStateException(
-          "only a cluster of RaftTestKit has state machines to upgrade");
+          "only a cluster that runs an application's state machine from RaftTestKit has state"
+              + " machines to upgrade");
     }
     upgraded.put(member, newStateMachine);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes logs to the disks of members that are down, as if earlier leaders had replicated them. As
- * in Raft, all members must get the same entry for the same index and term.
+ * in Raft, entries with the same index and term must be identical on all members.
  */
 public final class WrittenLogs {
   private final Simulator simulation;

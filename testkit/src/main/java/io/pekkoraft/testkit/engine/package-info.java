@@ -1,6 +1,6 @@
 /**
- * The protocol simulator: an event queue on virtual time, and members, links, disks and clocks that
- * run on it. Start with {@link io.pekkoraft.testkit.engine.Simulator}.
+ * The protocol simulator. It consists of an event queue on virtual time, and the members, links,
+ * disks and clocks that the queue drives. Start with {@link io.pekkoraft.testkit.engine.Simulator}.
  */
 @InternalApi
 @NullMarked

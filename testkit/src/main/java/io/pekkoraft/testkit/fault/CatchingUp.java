@@ -6,7 +6,8 @@ import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 
 /**
- * Checks that a follower that lacks committed entries keeps storing new data (liveness rule L6).
+ * Checks liveness rule L6: while a follower lacks committed entries, it must keep storing new
+ * entries or parts of a snapshot.
  */
 final class CatchingUp {
   private static final int ELECTION_TIMEOUTS = 10;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Requests of clients, including overload and requests that are too large. */
+/** Generates the client requests of a random run, including overload and oversized commands. */
 final class ClientFaults {
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long TIMEOUT_NANOS = 3_000 * NANOS_PER_MS;
@@ -56,7 +56,10 @@ final class ClientFaults {
     return world.name(member) + ": " + bytes + " bytes";
   }
 
-  /** Proposes a burst of up to 1.5 times the limit for uncommitted bytes. */
+  /**
+   * Proposes a burst of commands whose total size is up to 1.5 times the limit for uncommitted
+   * bytes.
+   */
   static @Nullable String flood(World world, SplittableRandom random) {
     int leader = world.leader();
     if (leader == World.NOBODY) {

@@ -9,9 +9,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Gives each member a random election timeout and heartbeat interval, and draws new ones at some
- * restarts. This simulates a rolling change of the configuration. No timeout exceeds the one in the
- * group's settings.
+ * Gives each member a random election timeout and heartbeat interval, and chooses new values at
+ * some of its restarts. This simulates a rolling change of the configuration. No timeout exceeds
+ * the one in the group's settings.
  */
 public final class DifferentSettings implements Function<SimulatedMember, NodeSettings> {
   private static final int SHORTEST = 5;

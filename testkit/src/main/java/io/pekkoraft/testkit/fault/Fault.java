@@ -9,7 +9,8 @@ interface Fault {
   /**
    * Applies the fault now. A temporary fault schedules its own end with {@link World#later}.
    *
-   * @param random a generator for this step alone, so that other steps do not affect its numbers
+   * @param random a generator that only this call uses, so that other faults do not affect the
+   *     numbers that it draws
    * @return a description of the effect, or null if the fault does not apply now, for example
    *     because there is no leader to isolate
    */

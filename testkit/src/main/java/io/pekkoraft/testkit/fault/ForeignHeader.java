@@ -8,7 +8,7 @@ import io.pekkoraft.message.PeerMessage;
 
 /**
  * The kinds of wrong message headers. Each kind names either a sender that is not in this group, or
- * a receiver that is not the receiving process.
+ * a receiver other than the process that gets the message.
  */
 public enum ForeignHeader {
   OTHER_CLUSTER {
@@ -41,7 +41,7 @@ public enum ForeignHeader {
       return from(header, header.from(), header.fromIncarnation() - 1, header.fromLife());
     }
   },
-  /** Addressed to another data directory of the receiver. */
+  /** Addressed to another incarnation of the receiver, that is, to a different data directory. */
   OTHER_RECEIVER {
     @Override
     Header of(Header header, long stranger) {

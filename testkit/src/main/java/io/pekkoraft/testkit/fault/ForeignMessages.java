@@ -50,7 +50,10 @@ final class ForeignMessages {
     return deliver(world, random, sent -> ForeignHeader.OTHER_CLUSTER.later(sent, 0));
   }
 
-  /** Delivers messages from another group, or from another incarnation of this group. */
+  /**
+   * Delivers messages from a group with another name, or from a group with the same name that was
+   * formed separately.
+   */
   static @Nullable String otherGroup(World world, SplittableRandom random) {
     ForeignHeader other =
         random.nextBoolean() ? ForeignHeader.OTHER_FORMATION : ForeignHeader.OTHER_GROUP;
@@ -65,9 +68,9 @@ final class ForeignMessages {
   }
 
   /**
-   * Returns whether the message tells its receiver about a membership change. Such messages are not
-   * forged, because members accept them from any sender: a lagging member may not know the sender
-   * yet.
+   * Returns whether the message tells its receiver about a membership change. This class does not
+   * give such messages an unknown sender, because members accept them from any sender. They must do
+   * so, because a lagging member may not know the sender yet.
    */
   private static boolean isMembershipNotice(Envelope sent) {
     return sent.message() instanceof Introduction || sent.message() instanceof Removed;

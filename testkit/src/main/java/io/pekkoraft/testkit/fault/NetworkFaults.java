@@ -202,7 +202,10 @@ final class NetworkFaults {
     return connections(world, random, world::breakConnections);
   }
 
-  /** Silently drops the data of connections in one or both directions, as a firewall may. */
+  /**
+   * Silently drops the data on a member's connections in one or both directions, as a firewall
+   * might.
+   */
   static @Nullable String silenceConnections(World world, SplittableRandom random) {
     boolean both = random.nextBoolean();
     return connections(
@@ -291,7 +294,7 @@ final class NetworkFaults {
 
   /**
    * Isolates a leader in a minority and sends it many commands, which it appends but cannot commit.
-   * When the network heals, the new leader may crash.
+   * In half of the cases, the new leader is crashed when the network heals.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

@@ -33,7 +33,7 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.WakeUp;
 
-/** Copies a message with another term. */
+/** Makes a copy of a message in which the term is replaced by the given one. */
 record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
 
   @Override

@@ -77,8 +77,8 @@ final class ProcessFaults {
   }
 
   /**
-   * Proposes a command that throws on one member or on all. Later, either the code is fixed or an
-   * operator skips the command.
+   * Proposes a command that makes the state machine throw, on one member or on all. Later, either
+   * the code is fixed or an operator skips the command.
    */
   static @Nullable String stateMachineThrows(World world, SplittableRandom random) {
     int member = world.victim(random);

@@ -11,10 +11,12 @@ import java.util.SplittableRandom;
 
 /**
  * Injects random faults of processes, disks and the network for a period, and then ends them all.
- * Each run enables only a random subset of the kinds, so that those kinds occur often.
+ * Each run enables only a random subset of the kinds of fault, so that each enabled kind occurs
+ * often.
  *
- * <p>The faults work with any state machine. This class omits faults that depend on the meaning of
- * commands or disable a member permanently. Only the library's own random tests inject those.
+ * <p>The faults work with any state machine. This class omits the faults that depend on the meaning
+ * of commands, and those that disable a member permanently. Only the library's own random tests
+ * inject such faults.
  */
 public final class RandomFaults {
   static final Set<StepKind> FORGERIES =
@@ -37,8 +39,9 @@ public final class RandomFaults {
   }
 
   /**
-   * @param quietNanos the time for which faults are drawn but not applied. The clients share the
-   *     random numbers, and so do the same whatever this time is
+   * @param quietNanos the initial time during which faults are chosen but not applied. They are
+   *     still chosen because the clients use the same random generator, and the clients' choices
+   *     must not depend on this time
    */
   public RandomFaults(
       Simulator simulation, SplittableRandom random, SwarmWorld world, long quietNanos) {

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of a test's call of {@code faults}. It passes each fault through a {@link FaultPeriod}.
+ * The {@link World} that {@code Cluster.faults} uses. It passes each fault through a {@link
+ * FaultPeriod}, which records the fault so that a test can replay it.
  */
 public final class RecordedWorld extends SwarmWorld {
   private final FaultPeriod period;

@@ -32,8 +32,8 @@ public final class Recovery {
    */
   public void check(Runnable stopClients) {
     long healed = simulation.nowNanos();
-    // Deliver the messages that a pause has deferred before reading the highest term, because
-    // a fault may have forged one of them with a higher term.
+    // A message that a pause has deferred may be a forged one with a higher term. So deliver those
+    // messages first, and only then read the highest term.
     simulation.runUntil(healed);
     long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
     long rounds = 4 * roundFactor();
@@ -67,8 +67,8 @@ public final class Recovery {
   }
 
   /**
-   * Returns the largest factor by which any member has lengthened its election rounds. Members do
-   * that after slow replies, and keep the longer rounds until there is a leader.
+   * Returns the largest factor by which any member has lengthened the timeouts of its elections.
+   * Members do that after slow replies, and keep the longer timeouts until there is a leader.
    */
   private long roundFactor() {
     return simulation.nodes().stream().mapToLong(SimulatedMember::roundFactor).max().orElse(1);

@@ -4,8 +4,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of steps in a random run: requests of clients and operators, and faults. Each kind has
- * its own counter.
+ * The kinds of steps in a random run. A step is a fault, or a request from a client or an operator.
+ * The run counts the steps of each kind.
  */
 public enum StepKind {
   COMMANDS(ClientFaults::commands),

@@ -26,7 +26,7 @@ public final class SwarmMembers {
   private static final long OPERATOR_NANOS = 700_000_000;
   private static final Duration READMISSION = Duration.ofSeconds(5);
 
-  /** The time after which a requested change can no longer begin. */
+  /** The longest time that can pass between the request for a change and its start. */
   private static final long LATEST_NANOS = 20_000_000_000L;
 
   private record RequestedChange(Configuration members, long atNanos) {}
@@ -60,7 +60,7 @@ public final class SwarmMembers {
   /** Returns whether the group can still make progress if this member loses its disk. */
   public boolean mayLose(SimulatedMember node) {
     if (node.isOut() || (simulation.hasWitnesses() && !(readmits && node.member().witness()))) {
-      return false; // already lost, or the remaining copies might all be on witnesses
+      return false; // its data is already lost, or the loss might leave only witnesses
     }
     if (simulation.nodes().stream().anyMatch(other -> other.needsStateOf(node))) {
       return false;
@@ -155,7 +155,8 @@ public final class SwarmMembers {
   }
 
   /**
-   * Imitates automatic readmission: wipes members with damaged logs, and adds them as voters again.
+   * Imitates automatic readmission: wipes the disks of members whose logs are damaged, and adds
+   * those members as voters again.
    */
   private void readmitAgain() {
     for (SimulatedMember node : simulation.nodes()) {
@@ -179,7 +180,7 @@ public final class SwarmMembers {
         simulation.counters().add(Counters.Kind.READMISSION);
         ask(leader, now, wanted, READMISSION, READMISSION);
       } else {
-        returning.remove(newcomer.index()); // others have taken its place meanwhile
+        returning.remove(newcomer.index()); // the group has too many witnesses to readmit it
       }
     }
     simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
@@ -201,7 +202,10 @@ public final class SwarmMembers {
 
   // --- operators' requests
 
-  /** Requests a change to a random set of members, and may start a new process for it first. */
+  /**
+   * Asks the group to change to a random configuration. This method sometimes starts a new process
+   * first, which that configuration may include.
+   */
   @Nullable String change(SplittableRandom random) {
     List<SimulatedMember> nodes = simulation.nodes();
     if (nodes.size() < MOST_MACHINES && random.nextInt(3) == 0) {

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /**
  * The randomly chosen settings and machine characteristics of a run.
  *
- * @param drift the maximum clock drift, which exceeds the group's bound in a few runs
+ * @param drift the maximum clock drift, which in a few runs exceeds the drift bound in the settings
  * @param throughTheCodec whether messages are serialized
  * @param differ whether members have individual timeouts, which change at restarts
  * @param ownTransport whether members use the TCP transport instead of Artery
@@ -61,7 +61,7 @@ public record SwarmSetup(
     return members >= 3 && random.nextInt(8) == 0 ? random.nextInt(1, members / 2 + 1) : 0;
   }
 
-  /** Chooses the autopilot settings, which are enabled in one run of four. */
+  /** Chooses the autopilot settings. The autopilot is enabled in one run out of four. */
   public static AutopilotSettings autopilot(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed * AUTOPILOT_SALT);
     if (random.nextInt(4) > 0) {
@@ -81,8 +81,9 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses how members store their states. In one run of four, they either write snapshots in the
-   * background or keep their states in databases. In one run of five, the snapshots are large.
+   * Chooses how members store their states. In one run out of four, the members either write
+   * snapshots in the background or keep their states in databases. In one run out of five, the
+   * snapshots are large.
    */
   public static void chooseStates(long seed, Simulator simulation) {
     SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);

@@ -364,7 +364,7 @@ public sealed class SwarmWorld implements World permits RecordedWorld {
   }
 
   /**
-   * Starts to look periodically for stopped state machines, and skips the commands that stopped
+   * From now on, periodically looks for stopped state machines, and skips the commands that stopped
    * them. This continues after the faults have ended, because the log may hold more such commands.
    */
   @Override

@@ -57,7 +57,7 @@ public interface World {
   /** Returns the most recently sent messages, oldest first. */
   List<Envelope> recent();
 
-  /** Hands a message to a member now, from any sender. */
+  /** Delivers a message to a member now. The message may name any sender. */
   void deliver(int to, Envelope envelope);
 
   /** Hands bytes to a member's decoder now, as the network would. */
@@ -137,11 +137,11 @@ public interface World {
   /**
    * Proposes a command that makes state machines throw until they are fixed.
    *
-   * @param only the member on which the command throws, or {@link #NOBODY} for all members
+   * @param only the member whose state machine throws, or {@link #NOBODY} for all members
    */
   void proposePoison(int member, int only);
 
-  /** Makes poisoned commands harmless, and restarts the members that they have stopped. */
+  /** Makes poisoned commands harmless, and restarts the members that such commands have stopped. */
   void fixStateMachines();
 
   /** Simulates an operator who skips each poisoned command from now on. */
@@ -172,7 +172,7 @@ public interface World {
     return random.nextInt(size());
   }
 
-  /** Returns a random member, with a bias towards the leader, where faults matter most. */
+  /** Returns a random member. It favours the leader, because faults matter most there. */
   default int victim(SplittableRandom random) {
     int leader = leader();
     return leader != NOBODY && random.nextBoolean() ? leader : any(random);
@@ -187,7 +187,10 @@ public interface World {
     return size() == 1 ? NOBODY : (member + 1) % size();
   }
 
-  /** Returns a random duration, usually below 1.5 election timeouts and at most 5. */
+  /**
+   * Returns a random duration, which is usually below 1.5 election timeouts and never above 5
+   * election timeouts.
+   */
   default long randomDuration(SplittableRandom random) {
     long electionTimeout = electionTimeoutNanos();
     return random.nextLong(random.nextInt(4) == 0 ? 5 * electionTimeout : electionTimeout * 3 / 2);
@@ -202,7 +205,8 @@ public interface World {
   }
 
   /**
-   * Requests a change to a random set of members, and may start a new process for it first.
+   * Asks the group to change to a random configuration. This method sometimes starts a new process
+   * first, which that configuration may include.
    *
    * @return a description of the request, or null if none was made
    */

@@ -1,6 +1,6 @@
 /**
- * The faults of the protocol simulator, with one method per kind. They affect the network,
- * processes, disks, clocks and clients, or inject foreign messages. {@link
+ * The faults of the protocol simulator. Each kind of fault is one method. The faults affect the
+ * network, processes, disks, clocks and clients, or inject forged messages. {@link
  * io.pekkoraft.testkit.fault.StepKind} lists the faults, which act on the group through {@link
  * io.pekkoraft.testkit.fault.World}.
  */

@@ -40,7 +40,8 @@ import org.apache.pekko.annotation.InternalApi;
  * }
  * }</pre>
  *
- * <p>Virtual time passes only in the methods that wait. Use a cluster from one thread only.
+ * <p>Virtual time passes only inside the methods that wait, such as {@link #elapse}. Use a cluster
+ * from one thread only.
  */
 @StableApi
 public final class ApplicationCluster implements AutoCloseable {
@@ -56,8 +57,8 @@ public final class ApplicationCluster implements AutoCloseable {
   private final List<Machine> machines = new ArrayList<>();
 
   /**
-   * The configuration of each process. Restarts reuse the same object, because the world caches
-   * resolved configurations by identity.
+   * The configuration of each process. Restarts reuse the same object, because the {@link
+   * VirtualWorld} caches resolved configurations by object identity.
    */
   private final Map<String, Config> configs = new HashMap<>();
 
@@ -152,7 +153,7 @@ public final class ApplicationCluster implements AutoCloseable {
     return choices;
   }
 
-  /** Adds a step of the test to the failure report. */
+  /** Records a step of the test, so that a failure report can list it. */
   private void step(String text) {
     world.story().step(text);
   }
@@ -210,7 +211,7 @@ public final class ApplicationCluster implements AutoCloseable {
     boot(name);
   }
 
-  /** Like {@link #start}, for a start that is no step of the test. */
+  /** Starts a process like {@link #start}, but does not record that as a step of the test. */
   void boot(String name) {
     Machine machine = machine(name);
     if (!machine.isRunning()) {
@@ -303,8 +304,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all faults. This method heals the network, ends all holds and delivers their messages,
-   * ends the faults of the disks, and starts or resumes all processes.
+   * Ends all faults. This method heals the network, stops holding messages and delivers the held
+   * ones, ends the faults of the disks, and starts or resumes all processes.
    */
   public void calm() {
     step("end all faults");
@@ -327,7 +328,8 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Keeps back messages of this class, until {@link Network#holdNothing} is called. They wait in
-   * {@link Network#held} until they are released. The rule replaces any earlier one.
+   * {@link Network#held} until they are released. Each call replaces the earlier choice of which
+   * messages to hold.
    */
   public void hold(Class<?> kind) {
     world.network().hold(kind.getSimpleName(), carries(kind));
@@ -369,8 +371,9 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Simulates slow code inside a process, such as a message handler. The calling code takes this
-   * much virtual time, as with {@code Thread.sleep}, while everything else continues. If two calls
-   * overlap, the one that began first ends last.
+   * much virtual time, as with {@code Thread.sleep}, while everything else continues. If a second
+   * call begins while the first is still waiting, the first does not return until the second has
+   * returned.
    *
    * @throws IllegalStateException if the calling code does not run inside a process
    */
@@ -387,7 +390,7 @@ public final class ApplicationCluster implements AutoCloseable {
    * Lets virtual time pass until the condition is true.
    *
    * @param what a description of the condition, for the failure report
-   * @param condition evaluated after every step. It must have no side effects
+   * @param condition evaluated after every step of the simulation. It must have no side effects
    * @throws AssertionError if the condition is not true within {@code limit}
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
@@ -431,8 +434,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Adds an invariant, which must be true after every later step. A step is a handled message, a
-   * timer or the arrival of a message.
+   * Adds an invariant, which must be true after every later step of the simulation. In one step, an
+   * actor handles a message, a timer fires, or a message arrives at a machine.
    *
    * @param condition must be quick and have no side effects
    */
@@ -442,11 +445,11 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Injects random faults while {@code duration} of virtual time passes: cuts, partitions, pauses,
-   * crashes, power losses, and lost and late messages. The faults follow from the seed. When the
+   * crashes, power losses, and lost and late messages. The seed determines the faults. When the
    * method returns, all faults have ended and all processes are running.
    *
-   * <p>If the duration is at least a minute, even seeds first cut off or pause one process after
-   * the other for 15 s.
+   * <p>If the duration is at least a minute and the seed is an even number, the faults begin with
+   * long outages: one process after the other is cut off or paused for 15 s.
    *
    * @return how often each kind of fault occurred
    */

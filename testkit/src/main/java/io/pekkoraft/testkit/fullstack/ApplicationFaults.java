@@ -25,7 +25,10 @@ final class ApplicationFaults {
   private static final String LOSE_POWER = "lose-power";
   private static final String TERMINATE = "terminate";
 
-  /** The names under which planned faults are counted, where they differ from their verbs. */
+  /**
+   * Maps the verb in a planned fault's step, such as "isolate", to the name under which the fault
+   * is counted. Verbs that are not listed are counted under their own names.
+   */
   private static final Map<String, String> KIND_OF_VERB =
       Map.of(
           FaultPeriod.ISOLATE,
@@ -97,7 +100,7 @@ final class ApplicationFaults {
   /**
    * Injects the faults, and returns how often each kind occurred.
    *
-   * @param steps the test's own faults, or null for random ones
+   * @param steps the faults that the test has planned, one on each line, or null for random ones
    */
   Map<String, Integer> run(@Nullable String steps) {
     on = true;
@@ -273,8 +276,8 @@ final class ApplicationFaults {
   }
 
   /**
-   * Restarts the process even after the faults have ended, since {@link #end} skips a process that
-   * is still shutting down.
+   * Restarts a process that has terminated. This is needed even after the faults have ended,
+   * because {@link #end} does not restart a process that is still shutting down.
    */
   private void startAfterTermination(String name) {
     if (!on) {

@@ -54,8 +54,8 @@ public final class ApplicationTestKit {
   /**
    * Creates a kit with three processes named a, b and c, seed 1 and clocks without drift.
    *
-   * @param main the startup code of a process, which runs at every start once the actor system
-   *     exists
+   * @param main the startup code of a process, which runs at every start, after the actor system
+   *     has been created
    */
   public static ApplicationTestKit of(Consumer<ActorSystem<?>> main) {
     return new ApplicationTestKit(name -> Behaviors.empty(), main);
@@ -113,7 +113,7 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Returns a copy with the command that repeats the run.
+   * Returns a copy whose failure reports show the given command line as the way to repeat the run.
    *
    * @param command the command line that a failure report shows
    */

@@ -30,8 +30,8 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The simulated disk of a {@link Machine}. Written data is visible to readers at once, but it is
- * durable only after a flush; {@link Machine#losePower} may lose the rest. A test can make any
- * storage call fail, or cut the power during it.
+ * durable only after a flush; {@link Machine#losePower} may lose unflushed data. A test can make
+ * any storage call fail, or cut the power during it.
  */
 @StableApi
 public final class Disk {
@@ -66,8 +66,8 @@ public final class Disk {
   // --- fault injection
 
   /**
-   * Sets the range of the disk's latency, which applies to each pass of the log writer and to each
-   * snapshot file. By default, the disk takes no time.
+   * Sets the range of the disk's latency, which applies once to each round of writes to the log,
+   * and once to each snapshot file. By default, the disk takes no time.
    */
   public void setLatency(Duration least, Duration most) {
     leastNanos = least.toNanos();
@@ -91,8 +91,8 @@ public final class Disk {
   }
 
   /**
-   * Makes a call fail with a transient error whenever the supplier says so. Reads and flushes of
-   * open files are exempt, because their errors are not transient.
+   * Makes a storage call fail with a transient error whenever the supplier returns true. Reads and
+   * flushes of open files are exempt, because their errors are not transient.
    */
   @InternalApi
   public void refuseCalls(BooleanSupplier when) {
@@ -120,23 +120,23 @@ public final class Disk {
 
   /**
    * Sets whether a power loss may lose unflushed data. If true, which is the default, the seed
-   * decides what is lost. If false, all of it survives.
+   * decides which data is lost. If false, all unflushed data survives.
    */
   public void setLosesUnflushed(boolean loses) {
     losesUnflushed = loses;
   }
 
   /**
-   * Cuts the machine's power in the middle of a later storage call. With {@code more} = 1, that is
-   * the next call.
+   * Cuts the machine's power in the middle of a later storage call. {@code more} counts the calls
+   * from now on, so 1 means the next call.
    */
   public void losePowerAfter(int more) {
     powerGoesAt = calls + more;
   }
 
   /**
-   * Flips a bit in each event of the log's oldest file, even while a process is running. A member
-   * detects the damage when it next reads one of those events.
+   * Flips a bit in each event that is stored in the oldest file of the write-ahead log. A process
+   * may be running meanwhile. A member detects the damage when it next reads one of those events.
    */
   public void damageOldestSegment() {
     DiskDamage.flipInOldestSegment(this);
@@ -160,8 +160,8 @@ public final class Disk {
   }
 
   /**
-   * Removes the latency, the space limit and all scheduled failures. Data that was not written
-   * stays lost.
+   * Removes the latency, the space limit and all scheduled failures. Data that an earlier failure
+   * has lost is not restored.
    */
   public void heal() {
     refuses = () -> false;
@@ -174,7 +174,8 @@ public final class Disk {
 
   /**
    * Returns whether a write or flush has failed. It also returns true if a process has queried the
-   * free space while that was limited, because the process may then have skipped a write.
+   * free space while {@link #setUsable} limited it, because the process may then have skipped a
+   * write.
    */
   public boolean hasFailed() {
     return failedFlushes > 0 || hasLackedSpace();
@@ -194,7 +195,7 @@ public final class Disk {
     return mostNanos > 0 ? "slow" : "";
   }
 
-  /** Returns the number of calls that have changed something. */
+  /** Returns the number of modifying storage calls so far, such as writes and flushes. */
   public long calls() {
     return calls;
   }
@@ -339,8 +340,8 @@ public final class Disk {
   }
 
   /**
-   * Replaces the disk's contents with a copy, as when an operator restores a disk image. All later
-   * writes are lost.
+   * Replaces the disk's contents with a copy, as when an operator restores a disk image. Everything
+   * that was written after the copy was made is lost.
    *
    * @throws IllegalStateException if a process is running
    */
@@ -383,7 +384,9 @@ public final class Disk {
 
   // --- inspection
 
-  /** Sets a listener that is called before each file of a directory is deleted. */
+  /**
+   * Sets a listener that is called whenever a file in the given directory is about to be deleted.
+   */
   @InternalApi
   public void onDelete(String path, BiConsumer<Machine, String> listener) {
     deletions.put(path, listener);

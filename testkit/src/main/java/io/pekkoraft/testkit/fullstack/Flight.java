@@ -76,7 +76,10 @@ public final class Flight {
     return new Flight(number, from, to, message, parcel, wire);
   }
 
-  /** Returns the message without the wrapper of a Raft member or of an actor selection. */
+  /**
+   * Returns the message without the {@link Envelope} or {@link ActorSelectionMessage} that may wrap
+   * it.
+   */
   Object content() {
     if (message instanceof Envelope envelope) {
       return envelope.message();
@@ -84,7 +87,7 @@ public final class Flight {
     return message instanceof ActorSelectionMessage selection ? selection.msg() : message;
   }
 
-  /** Returns the class and the link, as in {@code Heartbeat a->b}. */
+  /** Returns the message's class, sender and receiver, as in {@code Heartbeat a->b}. */
   String name() {
     return content().getClass().getSimpleName() + " " + from.name() + "->" + to.name();
   }

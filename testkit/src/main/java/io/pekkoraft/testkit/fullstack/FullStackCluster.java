@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * own machine and actor system. Throughout the run, the invariants are checked against both the
  * messages and the bytes on the disks. This class is not thread-safe.
  *
- * <p>Although it is internal, the class stays in the test kit's jar because the manual of 0.2.0
- * offered it to users.
+ * <p>Although it is internal, the class stays in the test kit's jar because the manual of release
+ * 0.2.0 told users that they could use it.
  *
  * <pre>{@code
  * FullStackCluster cluster = FullStackCluster.of(3, 1, Counter::new);
@@ -179,7 +179,7 @@ public final class FullStackCluster {
     return member(name).group();
   }
 
-  /** Returns the state machine of the member's latest start. */
+  /** Returns the state machine that was created when the member last started. */
   public StateMachine stateMachine(String name) {
     StateMachine newest = member(name).stateMachine();
     if (newest == null) {
@@ -239,8 +239,8 @@ public final class FullStackCluster {
   // --- starting and stopping; to crash a member, use its machine
 
   /**
-   * Starts a member from the data on its disk, and its actor system if necessary. Does nothing if
-   * the member is running or stopping.
+   * Starts a member from the data on its disk, after starting its actor system if necessary. Does
+   * nothing if the member is running or stopping.
    */
   public void start(String name) {
     member(name).start();
@@ -298,7 +298,10 @@ public final class FullStackCluster {
 
   // --- leaders and commands
 
-  /** Returns the member that claims the leadership of the highest term, or null if none does. */
+  /**
+   * Returns the member that claims to be the leader, or null if none does. If several do, it
+   * returns the one with the highest term.
+   */
   public @Nullable String leader() {
     String leader = null;
     long term = 0;

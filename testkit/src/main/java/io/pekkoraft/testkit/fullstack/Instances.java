@@ -146,7 +146,7 @@ public final class Instances {
                   + instance.boot.machine().name()
                   + " after "
                   + newestToken
-                  + " has");
+                  + " has acted");
     }
     newestToken = instance.token;
   }
