@@ -1,9 +1,11 @@
 package io.pekkoraft.transport;
 
-/** The names and the dispatcher of members' actors, which are the same in every process. */
+/** The actor names and the dispatcher that members use. They are the same in every process. */
 public final class MemberActors {
 
-  /** The dispatcher that runs actors on the event loop. */
+  /**
+   * The dispatcher that runs actors on the event loop, the thread that serves the TCP connections.
+   */
   public static final String DISPATCHER = "pekko-raft.member-dispatcher";
 
   static final String NAME_PREFIX = "pekko-raft-";

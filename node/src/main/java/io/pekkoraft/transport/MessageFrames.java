@@ -33,8 +33,8 @@ final class MessageFrames {
   private final Map<String, Receiver<?>> receivers = new ConcurrentHashMap<>();
 
   /**
-   * The pairs of process and actor for which a sender mismatch was logged. Bounded to avoid
-   * flooding the log output.
+   * The (sending process, receiving actor) pairs for which a message from the wrong process has
+   * been logged. The set is bounded, so that these warnings cannot flood the log output.
    */
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
@@ -120,8 +120,8 @@ final class MessageFrames {
   }
 
   /**
-   * Returns whether the message comes from the process of the sender that it names. Logs a
-   * mismatch.
+   * Each message names its sender. Returns whether the message really came from that sender's
+   * process, and logs a warning if it did not.
    *
    * @param actor the name of the receiving actor
    */
@@ -134,7 +134,7 @@ final class MessageFrames {
     senders.onWrongProcess(process, message);
     if (warned.size() < MAX_WARNINGS && warned.add(process + ' ' + actor)) {
       LOG.warn(
-          "dropping messages from {} to {} because the sender that they name {}",
+          "dropping messages from {} to {} because their declared sender {}",
           process,
           actor,
           expected == null ? "has no known address" : "is at " + expected);

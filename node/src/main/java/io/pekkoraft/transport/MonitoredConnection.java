@@ -1,15 +1,17 @@
 package io.pekkoraft.transport;
 
 /**
- * An established connection with failure detection. Each end acknowledges received data by the next
- * tick, either with its own message or with an explicit acknowledgement. Longer silence indicates
- * that one direction is broken. All times are in ticks of {@link TcpTransport#now}.
+ * An established connection with failure detection. When one end receives data, it acknowledges the
+ * data no later than the next tick, either with a message of its own or with an explicit
+ * acknowledgement. Longer silence indicates that one direction is broken. All times are in ticks of
+ * {@link TcpTransport#now}.
  */
 final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
   /**
-   * The time after which an unused connection is abandoned. It equals the longest election round.
+   * The time after which an unused connection is abandoned. It is eight election timeouts, which is
+   * the longest that an election round can last.
    */
   private static final int ABANDON_TICKS = 8 * TcpTransport.PATIENCE;
 
@@ -72,7 +74,10 @@ final class MonitoredConnection {
     }
   }
 
-  /** Sends a ping if the connection is idle. Called at each tick for the active connection. */
+  /**
+   * Sends a ping if the connection is idle. Called at each tick, but only on the connection that is
+   * currently used for sending.
+   */
   void ask(long now) {
     if (now - usedAt >= TcpTransport.PATIENCE / 2) {
       recordSend(now);

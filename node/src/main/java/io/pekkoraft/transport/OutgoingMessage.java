@@ -8,7 +8,7 @@ import io.pekkoraft.layout.Pieces;
  * @param actor the actor's name below {@code /system}
  * @param message the original object, for inspection and for the fallback to Artery
  */
-@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record OutgoingMessage(String actor, Object message, byte[] head, Pieces body) {
 
   int length() {

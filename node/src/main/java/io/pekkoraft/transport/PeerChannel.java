@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the connection is silent for an election timeout, a new one is opened to replace it, and
  * undelivered messages are lost. If the new connection fails too, messages go over Artery. The old
- * connection then stays open for eight election timeouts, and is reused if it answers. Otherwise a
- * congested network, on which new connections time out, would be left without direct connections.
+ * connection then stays open for eight election timeouts, and is reused if the peer answers on it.
+ * It is kept because new connections time out on a congested network, so closing it would leave no
+ * direct connection.
  */
 final class PeerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -37,8 +38,9 @@ final class PeerChannel {
   private boolean wasClosed;
 
   /**
-   * Whether the peer's host has refused a connection after closing one. The flag stays set until
-   * the process is reached again, because the host itself may disappear soon after.
+   * Whether the peer has closed a connection and its host has then refused a new one, which
+   * indicates a crash. The flag stays set until the process is reached again, because the host may
+   * soon disappear too, and then sends no more refusals.
    */
   private volatile boolean refuses;
 
@@ -46,7 +48,8 @@ final class PeerChannel {
   private long nextAttempt;
 
   /**
-   * Consecutive attempts that connected but timed out in the handshake. Each doubles the timeout.
+   * The number of consecutive attempts that connected but timed out in the handshake. Each doubles
+   * the handshake timeout.
    */
   private int slowHandshakes;
 

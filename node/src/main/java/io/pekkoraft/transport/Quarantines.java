@@ -25,16 +25,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and remembers Artery's quarantines, in both directions. After one, Artery carries nothing
- * between two processes until one of them restarts. Safe to use from any thread.
+ * Logs and remembers Artery's quarantines, whether this process or a peer imposed them. After a
+ * quarantine, Artery carries nothing between two processes until one of them restarts. Safe to use
+ * from any thread.
  *
- * <p>This library watches no remote actor and sends no system message. But Artery also quarantines
- * a process when the control stream to it fails, and Pekko Cluster when it removes a member.
+ * <p>This library avoids the usual causes of a quarantine: it watches no remote actor and sends no
+ * system message. But Artery also quarantines a process when the control stream to that process
+ * fails, and Pekko Cluster quarantines a member when it removes that member.
  */
 final class Quarantines {
   private static final Logger LOG = LoggerFactory.getLogger(Quarantines.class);
 
-  /** Processes that are gone for good stay quarantined, so the oldest entries are dropped. */
+  /**
+   * The number of entries beyond which the oldest is dropped. A limit is needed because the
+   * quarantine of a process that never returns does not end.
+   */
   private static final int MAX_REMEMBERED = 1_000;
 
   private record Quarantine(UniqueAddress peer, String explanation) {}
@@ -114,7 +119,10 @@ final class Quarantines {
     }
   }
 
-  /** A quarantine of the process with this UID is remembered like any other, but not reported. */
+  /**
+   * Marks a quarantine of the process with this UID as expected. Such a quarantine is remembered
+   * like any other, but is not reported.
+   */
   synchronized void expect(long uid) {
     expected.addLast(uid);
     if (expected.size() > MAX_REMEMBERED) {
@@ -125,8 +133,8 @@ final class Quarantines {
   /**
    * Probes for a restarted process. Artery silently quarantines a process that has shut down
    * gracefully. It then drops all messages to that address, except those sent to an actor
-   * selection. The restarted process may never contact this one, so this method sends such a
-   * message to make Artery discover it.
+   * selection. The restarted process may never contact this one, so this method sends a message to
+   * an actor selection, which makes Artery discover the new process.
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
@@ -149,16 +157,17 @@ final class Quarantines {
   }
 
   /**
-   * Clears a quarantine when a direct connection opens: the process has restarted, or Artery is not
-   * needed.
+   * Forgets a process's quarantine when a direct connection to it opens. Either the process has
+   * restarted, or the direct connection makes Artery unnecessary.
    */
   synchronized void forget(String process) {
     byProcess.remove(process);
   }
 
   /**
-   * Describes the quarantine involving a process and its remedy, or returns an empty string. An
-   * expected quarantine is left out, because it would make this healthy process look troubled.
+   * Describes the quarantine between this process and the given one, and says how to end it.
+   * Returns an empty string if there is none. A quarantine announced with {@link #expect} is left
+   * out, because it does not indicate a problem with this process.
    */
   synchronized String describe(String process) {
     Quarantine known = lasting(process);

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Validates Artery's settings before a member starts.
  *
  * <p>Compression of actor references must be off. If a message reaches a restarting system before
- * the member's actor exists, its path resolves to an empty reference. Compression can cache and
- * advertise that reference, and all later messages from the sender then go to dead letters.
+ * the member's actor exists, its path resolves to an empty reference. Artery can then put that
+ * empty reference into its compression table and advertise it to the sender. All later messages
+ * from that sender go to dead letters.
  */
 public final class RemotingCheck {
   private static final String KEY = "pekko.remote.artery.advanced.compression.actor-refs.max";
@@ -26,7 +27,7 @@ public final class RemotingCheck {
   /** The maximum overhead of an entry, excluding its command. */
   private static final int ENTRY_OVERHEAD_BYTES = 8;
 
-  /** The largest message that a setting allows, as payload size and overhead. */
+  /** The size of the largest message that a setting allows, split into payload and overhead. */
   private record Largest(String key, long bytes, long overhead) {
     long sum() {
       return bytes + overhead;
@@ -59,9 +60,10 @@ public final class RemotingCheck {
    * of Artery. Larger messages are dropped, so an oversized entry would be retried forever and
    * block all commits.
    *
-   * @param group the group's name, or null if it is not known yet. For null, the check assumes
-   *     Artery's large frame size as long as at least one group is configured to use it
-   * @throws IllegalStateException if a message may be too large; names the settings to change
+   * @param group the group's name, or null if it is not known yet. If it is null and any group is
+   *     configured to use Artery's large frame size, the check assumes that size
+   * @throws IllegalStateException if a message may be too large. The exception names the settings
+   *     to change
    */
   public static void checkSizes(
       ActorSystem<?> system, NodeSettings settings, @Nullable String group) {
@@ -102,8 +104,9 @@ public final class RemotingCheck {
   }
 
   /**
-   * Matches a path as Artery does. {@code *} matches one path element, or a suffix of any element
-   * but the first. A final {@code **} matches all descendants.
+   * Matches a path as Artery does. {@code *} matches one whole path element. In any element except
+   * the first, a trailing {@code *} also matches the rest of the name. A final {@code **} matches
+   * all descendants.
    */
   private static boolean covers(String destination, String path) {
     String[] wanted = destination.split("/", -1);

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
   /**
-   * The minimum size of the read buffer. It is large, because each time the buffer is filled, Netty
-   * makes another read that usually finds nothing.
+   * The minimum size of the read buffer. It is large so that a read rarely fills it. After a read
+   * that fills the buffer, Netty makes another read, which usually finds nothing.
    */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 
@@ -117,7 +117,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   private void flushSoon() {
     if (!flushing) {
       flushing = true;
-      channel.eventLoop().execute(this::flush); // also covers messages sent until then
+      channel.eventLoop().execute(this::flush); // later messages share this flush
     }
   }
 

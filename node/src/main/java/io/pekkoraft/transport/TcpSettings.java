@@ -5,7 +5,8 @@ package io.pekkoraft.transport;
  *
  * @param patienceNanos the timeout for acknowledgements and for connecting; one election timeout
  * @param maxWaitingBytes the size of a connection's send queue, beyond which messages are dropped
- * @param mostKnown the number of known processes at which unconnected ones are evicted
+ * @param mostKnown the number of peer processes that the transport remembers before it starts to
+ *     evict those without a connection
  */
 public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnown) {
   static final int MOST_DOUBLINGS = 4;

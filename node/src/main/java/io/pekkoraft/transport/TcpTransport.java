@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
  * Manages the direct connections to other processes. Methods must be called on the thread of its
  * {@link Connections}, unless they are marked as thread-safe.
  *
- * <p>A process is identified by its Artery address. Its listen address and secret are learnt over
- * Artery, or from its handshake when it connects.
+ * <p>A process is identified by its Artery address. To connect to a process, the transport needs
+ * its {@link ListenAddress}, which includes the {@link Secret} to present. The transport learns
+ * that address over Artery, or from the handshake when the other process connects first.
  */
 public final class TcpTransport {
   /**
@@ -35,7 +36,7 @@ public final class TcpTransport {
     /** Delivers a message to a local actor. */
     void deliver(String process, ByteBuffer message);
 
-    /** Requests a process's listen address, because it is unknown or unreachable. */
+    /** Asks a process for its listen address, because the address is unknown or unreachable. */
     void ask(String process);
 
     /** A process has closed its last connection for urgent messages: it may have died. */
@@ -151,7 +152,8 @@ public final class TcpTransport {
   }
 
   /**
-   * Returns whether this process adopts the peer's choice of connection if both have opened one.
+   * Returns whether this process switches to the connection that the peer uses, in case both
+   * processes have opened a connection.
    */
   boolean follows(String process) {
     return self.compareTo(process) > 0;
@@ -203,8 +205,9 @@ public final class TcpTransport {
   }
 
   /**
-   * Sends a message on the connection for its kind of traffic. If that one is not open, the other
-   * connection is preferred to Artery, which may stall for a long time after a network partition.
+   * Sends a message on the connection for its kind of traffic. If that connection is not open, the
+   * message uses the connection for the other kind of traffic. Artery is the last resort, because
+   * it may stall for a long time after a network partition.
    */
   boolean send(String process, Traffic traffic, OutgoingMessage outgoing) {
     Neighbour neighbour = neighbour(process);
@@ -391,7 +394,7 @@ public final class TcpTransport {
     private void greeted(Hello hello) {
       String refusal = whyRefused(hello, connection);
       if (refusal != null) {
-        LOG.debug("a connection of {} is refused: {}", hello.from(), refusal);
+        LOG.debug("a connection from {} is refused: {}", hello.from(), refusal);
         connection.send(Frames.refusal(refusal));
         reject();
         return;

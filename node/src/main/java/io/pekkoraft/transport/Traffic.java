@@ -3,8 +3,8 @@ package io.pekkoraft.transport;
 import io.pekkoraft.message.Carried;
 
 /**
- * The kinds of traffic. Each has its own connection between two processes, so that heartbeats and
- * votes never queue behind entries and snapshots.
+ * The kinds of traffic. Two processes have a separate connection for each kind, so that heartbeats
+ * and votes never queue behind entries and snapshots.
  */
 enum Traffic {
   /** Heartbeats, votes, acknowledgements, leases: small, and worthless when late. */

@@ -27,7 +27,7 @@ public interface Transport {
     TOO_MUCH_WAITS,
     /** The message cannot be decoded. */
     MALFORMED,
-    /** The message did not come from the process of the sender that it names. */
+    /** The message names a sender, but did not come from that sender's process. */
     OTHER_PROCESS
   }
 
@@ -40,7 +40,7 @@ public interface Transport {
    * Starts listening for other processes, if not listening yet. Call this before sending messages.
    * Blocks.
    *
-   * @param directory stores the listen addresses; null if they are not stored
+   * @param directory the directory in which listen addresses are stored, or null not to store them
    * @throws IllegalStateException if listening fails; the message names the setting
    */
   static void open(ActorSystem<?> system, @Nullable Storage directory) {
@@ -83,8 +83,10 @@ public interface Transport {
    * Keeps connections to some processes even without traffic, and reports when a process closes its
    * connection, for example because it died.
    *
-   * @param processes polled for the Artery addresses, which may include the local one
-   * @param closed called with the address; must not block
+   * @param processes supplies the Artery addresses to watch, and is polled regularly. The addresses
+   *     may include the local one
+   * @param closed called with the address of a process that has closed its connection; must not
+   *     block
    * @return an action that ends the watch
    */
   default Runnable watch(
@@ -110,8 +112,8 @@ public interface Transport {
   boolean answers(String process);
 
   /**
-   * Returns the boot id of the process at this Artery address, or 0 unless that process {@link
-   * #answers}.
+   * Returns the boot id of the process at this Artery address, or 0 if {@link #answers} is false
+   * for that process.
    */
   long bootId(String process);
 
@@ -148,14 +150,15 @@ public interface Transport {
   String describe(String process);
 
   /**
-   * Describes the Artery quarantine between this process and the given one, and its remedy. Returns
-   * an empty string if there is no quarantine, or if a direct connection makes Artery unnecessary.
+   * Describes the Artery quarantine between this process and the given one, and says how to end it.
+   * Returns an empty string if there is no quarantine, or if a direct connection makes Artery
+   * unnecessary.
    */
   String describeQuarantine(String process);
 
   /**
-   * Suppresses the warning about the quarantine of a downed process, which Pekko Cluster imposes
-   * when it removes the process.
+   * Suppresses the warning about a quarantine of the process with this UID. Pekko Cluster
+   * quarantines a downed process when it removes that process, so no warning is needed.
    */
   void expectQuarantine(long uid);
 

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 final class TransportExtension implements Transport, Extension {
   static final Id ID = new Id();
 
-  /** The number of election timeouts that a starting process may take to become connected. */
+  /**
+   * The number of election timeouts for which a failure to connect is tolerated without a warning,
+   * because the other process may still be starting.
+   */
   private static final int TOLERATED = 20;
 
   private static final int MAX_KNOWN_PROCESSES = 1_000;
@@ -445,7 +448,10 @@ final class TransportExtension implements Transport, Extension {
     private final String process;
     private final String actor;
 
-    /** Null until it is needed, because resolving it takes time and heap. */
+    /**
+     * The recipient that sends over Artery. It is null until first needed, because resolving the
+     * actor's path takes time and memory.
+     */
     private volatile @Nullable Recipient artery;
 
     RemoteActor(TcpTransport tcp, String process, String actor, @Nullable Recipient artery) {

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  */
 final class Watchers {
   /**
-   * The number of watchers polled per tick, so that a tick's cost does not grow with the number of
-   * groups.
+   * The number of watchers that are asked for their processes in each tick of the transport. It is
+   * limited so that a tick's cost does not grow with the number of groups.
    */
   static final int ASKED_AT_ONCE = 16;
 
@@ -52,8 +52,8 @@ final class Watchers {
   }
 
   /**
-   * Visits each watched process at least once. With many watchers, a change may take several calls
-   * to appear.
+   * Visits each watched process at least once. With many watchers, it may take several calls until
+   * a change in a watcher's processes is noticed.
    */
   void forEachProcess(Consumer<String> action) {
     if (!round.hasNext()) {

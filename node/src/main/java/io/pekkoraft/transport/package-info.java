@@ -1,9 +1,9 @@
 /**
  * Carries pekko-raft's messages between processes: over its own TCP connections (the settings call
  * them the lane), and over Artery while there is no connection. Start at {@link
- * io.pekkoraft.transport.Transport}, then {@link io.pekkoraft.transport.TcpTransport}, whose logic
- * runs on {@link io.pekkoraft.transport.Connections}: sockets in production, a simulated network in
- * tests.
+ * io.pekkoraft.transport.Transport}, then read {@link io.pekkoraft.transport.TcpTransport}. It uses
+ * {@link io.pekkoraft.transport.Connections}, which are sockets in production and a simulated
+ * network in tests.
  */
 @InternalApi
 @NullMarked

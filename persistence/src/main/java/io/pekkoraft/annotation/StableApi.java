@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type of the public API. A program that uses the type as it was released compiles and runs
- * with every later release.
+ * Marks a type of the public API. A program that is written against a released version of the type
+ * compiles and runs with every later release.
  *
- * <p>The promise covers the type's public and protected members and nested types, except those
+ * <p>This guarantee covers the type's public and protected members and nested types, except those
  * marked {@code @InternalApi}. A top-level type without this annotation is internal, even if it is
  * {@code public} in Java.
  */

@@ -8,7 +8,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The encoding of consecutive log entries whose predecessor the reader already knows:
+ * The encoding of a run, which is a sequence of consecutive log entries. The reader must already
+ * know the entry that precedes the run. The layout is:
  *
  * <pre>
  * count          variable
@@ -22,9 +23,10 @@ import java.util.List;
  * last hash      8 bytes    chain hash of the last entry; only if count is above 0
  * </pre>
  *
- * <p>A small entry has about three bytes of overhead, and indexes are implicit. The reader
- * recomputes the chain hash of each entry that has a payload, so a corrupt entry or a wrong
- * predecessor causes a mismatch in the last hash.
+ * <p>A small entry has about three bytes of overhead, and indexes are implicit. An entry's chain
+ * hash covers the entry and the chain hash of its predecessor. The reader recomputes the chain hash
+ * of each entry that has a payload, so a corrupt entry or a wrong predecessor causes a mismatch in
+ * the last hash.
  */
 public final class EntryRun {
   private static final int TERM_CHANGES = 0x80;
@@ -39,8 +41,8 @@ public final class EntryRun {
    * Writes a run.
    *
    * @param previousIndex index before the first entry
-   * @param previousTerm base for the first entry's term step. The reader must know this term, and
-   *     it must not exceed the first entry's term
+   * @param previousTerm the term against which the first entry's term is encoded as an increase.
+   *     The reader must know this term, and it must not exceed the first entry's term
    * @param previousHash chain hash before the first entry
    * @throws MalformedBytesException if the entries do not follow each other
    */
@@ -77,7 +79,7 @@ public final class EntryRun {
   /** Returns an estimate of the buffer size that {@link #write} needs in a {@link PiecesOutput}. */
   public static int room(List<LogEntry> entries) {
     if (entries instanceof SharedRun) {
-      return PiecesOutput.LONG_BYTES; // a longer run is referenced, not copied
+      return PiecesOutput.LONG_BYTES; // at most this much is copied
     }
     int room = OVERHEAD_BYTES;
     for (int i = 0; i < entries.size(); i++) {
@@ -103,7 +105,7 @@ public final class EntryRun {
   }
 
   /**
-   * Reads what {@link #write} wrote, given the same three values.
+   * Reads what {@link #write} wrote, given the same previous index, term and hash.
    *
    * @return an unmodifiable list of the entries
    * @throws MalformedBytesException if the input is corrupt

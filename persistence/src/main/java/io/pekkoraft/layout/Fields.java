@@ -21,8 +21,8 @@ public final class Fields {
   /**
    * Validates a length field before memory is allocated for it.
    *
-   * @throws MalformedBytesException if {@code length} is negative, above {@code max}, or more than
-   *     is left
+   * @throws MalformedBytesException if {@code length} is negative, above {@code max}, or greater
+   *     than the remaining input
    */
   static int checkLength(Input input, String what, int length, int max) {
     if (length < 0 || length > max) {
@@ -82,8 +82,8 @@ public final class Fields {
   }
 
   /**
-   * Reads an item count, and checks that so many items of at least {@code bytesEach} bytes fit into
-   * the remaining input.
+   * Reads an item count, and checks that the remaining input can hold that many items, if each
+   * takes at least {@code bytesEach} bytes.
    */
   public static int readCount(Input input, String what, int max, int bytesEach) {
     int count = input.readVarInt(true);

@@ -59,7 +59,8 @@ public final class Frame {
    *
    * @param what a description of the content, for error messages
    * @return the frame's format version
-   * @throws UnsupportedVersionException if the version is not from {@code oldest} to {@code newest}
+   * @throws UnsupportedVersionException if the version is below {@code oldest} or above {@code
+   *     newest}
    * @throws MalformedBytesException if the length, magic byte or checksum is wrong
    */
   public static int open(Input input, String what, byte magic, int oldest, int newest) {

@@ -7,32 +7,32 @@ package io.pekkoraft.layout;
 public final class Limits {
   /**
    * Terms, indexes and other counters stay below this. A peer that claims a term near 2^63 would
-   * otherwise block its group for good, as no term could follow.
+   * otherwise block its group for good, because no higher term would be left for the next election.
    */
   public static final long COUNTER_LIMIT = 1L << 62;
 
-  /** Members of a configuration. */
+  /** The maximum number of members in a configuration. */
   public static final int MAX_MEMBERS = 255;
 
-  /** Characters of a name, see {@link io.pekkoraft.log.NameRules}. */
+  /** The maximum number of characters in a name; see {@link io.pekkoraft.log.NameRules}. */
   public static final int MAX_NAME_BYTES = 64;
 
-  /** UTF-8 bytes of a member's address. */
+  /** The maximum length of a member's address, in UTF-8 bytes. */
   public static final int MAX_ADDRESS_BYTES = 512;
 
-  /** UTF-8 bytes of the name of a snapshot's file. */
+  /** The maximum length of a snapshot's file name, in UTF-8 bytes. */
   public static final int MAX_FILE_NAME_BYTES = 255;
 
-  /** Characters of the hash of a snapshot's content. */
+  /** The maximum number of characters in a snapshot's content hash. */
   public static final int MAX_CONTENT_HASH_BYTES = 128;
 
-  /** UTF-8 bytes of a human-readable reason. */
+  /** The maximum length of a human-readable reason, in UTF-8 bytes. */
   public static final int MAX_REASON_BYTES = 4 << 10;
 
-  /** Entries of one append, and of one batch in the journal. */
+  /** The maximum number of entries in one append message, or in one batch of the journal. */
   public static final int MAX_ENTRIES = 1 << 20;
 
-  /** Bytes of one record or message. */
+  /** The maximum size of one record or message, in bytes. */
   public static final int MAX_FRAME_BYTES = 1 << 28;
 
   private Limits() {}

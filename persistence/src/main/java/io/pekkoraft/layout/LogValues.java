@@ -11,11 +11,17 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The layout of the log's values; each method's comment gives the fields in their order. */
+/**
+ * The binary layout of the log's values, such as positions, configurations and snapshot
+ * descriptors. A counter is a variable-length integer that is not negative; see {@link Fields}.
+ */
 public final class LogValues {
   private static final int MIN_MEMBER_BYTES = 11;
 
-  /** Marks the extended layout. It replaces the voter count, which is never 0. */
+  /**
+   * Marks the extended layout of a configuration; see {@link #writeConfiguration}. It stands where
+   * the short layout has its voter count, which is never 0.
+   */
   private static final int EXTENDED_LAYOUT = 0;
 
   // Bit flags of a member.
@@ -25,7 +31,7 @@ public final class LogValues {
 
   private LogValues() {}
 
-  /** Name. */
+  /** Writes the node's name. */
   public static void writeNode(Output output, NodeId node) {
     Fields.writeName(output, node.value());
   }
@@ -34,7 +40,7 @@ public final class LogValues {
     return NodeId.of(Fields.readName(input));
   }
 
-  /** Cluster name, group name, incarnation (8 bytes). */
+  /** Writes the cluster name, the group name and the incarnation (8 bytes). */
   public static void writeGroup(Output output, GroupIdentity group) {
     Fields.writeName(output, group.cluster());
     Fields.writeName(output, group.group());
@@ -45,7 +51,7 @@ public final class LogValues {
     return new GroupIdentity(Fields.readName(input), Fields.readName(input), input.readLong());
   }
 
-  /** Term, index: counters. */
+  /** Writes the term and then the index, each as a counter. */
   public static void writePosition(Output output, LogPosition position) {
     Fields.writeCounter(output, "term", position.term());
     Fields.writeCounter(output, "index", position.index());
@@ -57,8 +63,9 @@ public final class LogValues {
   }
 
   /**
-   * The short layout, for full voters only, is the list of voters. The extended layout is a zero
-   * byte and three lists: voters, old voters, learners. A list is a count followed by each member's
+   * Writes a configuration in one of two layouts. The short layout is just the list of voters, and
+   * is used if there are no witnesses, learners or old voters. The extended layout is a zero byte
+   * and three lists: voters, old voters, learners. A list is a count followed by each member's
    * name, incarnation (8 bytes) and address. The extended layout adds a flags byte to each member:
    * 1 for a witness, 2 for a permanent learner.
    */
@@ -118,7 +125,10 @@ public final class LogValues {
     return members;
   }
 
-  /** Position, chain hash (8 bytes), configuration, file name, length (counter), content hash. */
+  /**
+   * Writes the position, the chain hash (8 bytes), the configuration, the file name, the length (a
+   * counter) and the content hash.
+   */
   public static void writeSnapshot(Output output, SnapshotDescriptor snapshot) {
     writePosition(output, snapshot.position());
     output.writeLong(snapshot.chainHash());

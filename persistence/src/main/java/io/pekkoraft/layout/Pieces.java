@@ -72,7 +72,8 @@ public final class Pieces {
   }
 
   /**
-   * @param from the number of leading bytes to skip, which must precede the first referenced array
+   * @param from the number of leading bytes to skip, all of which must lie before the first
+   *     referenced array
    */
   private void forEach(int from, Sink sink) {
     int at = from;

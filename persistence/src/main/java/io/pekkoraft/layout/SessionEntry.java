@@ -7,7 +7,8 @@ import java.util.Arrays;
 
 /**
  * The payload of an entry of kind {@link LogEntry.Kind#SESSION}: the request, followed by the log
- * time at which the leader appended it (8 bytes, little-endian, nanoseconds).
+ * time at which the leader appended it (8 bytes, little-endian, nanoseconds). The log time is a
+ * clock that the leader writes into the log, so it is the same on all members.
  *
  * @param logTimeNanos {@link #UNKNOWN} if a new leader appended the command before it knew the log
  *     time
@@ -36,7 +37,8 @@ public record SessionEntry(SessionRequest request, long logTimeNanos) {
   public static SessionEntry ofPayload(byte[] payload) {
     int end = payload.length - LOG_TIME_BYTES;
     if (end < 0) {
-      throw new MalformedBytesException("an entry of a session has " + payload.length + " bytes");
+      throw new MalformedBytesException(
+          "an entry of a session is too short: it has " + payload.length + " bytes");
     }
     long logTimeNanos = Long.reverseBytes(ByteBuffer.wrap(payload).getLong(end));
     return new SessionEntry(

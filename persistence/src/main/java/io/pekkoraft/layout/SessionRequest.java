@@ -6,9 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * A request that needs deduplication or the log time. It is encoded as an operation code (1 byte)
- * followed by its fields. Most fields are counters. A key is text, and a command fills the
- * remaining bytes.
+ * A request that needs deduplication or the log time. The log time is a clock that the leader
+ * writes into the log, so it is the same on all members. A request is encoded as an operation code
+ * (1 byte) followed by its fields. Most fields are counters, which are variable-length integers. A
+ * key is text, and a command fills the remaining bytes.
  */
 public sealed interface SessionRequest {
   /** The maximum length of an idempotency key in UTF-8. */
@@ -31,8 +32,8 @@ public sealed interface SessionRequest {
   /**
    * A command of a session.
    *
-   * @param number the command's sequence number in the session, which retries keep
-   * @param unanswered the lowest number whose answer the client does not have yet
+   * @param number the command's sequence number in the session. A retry uses the same number
+   * @param unanswered the lowest sequence number for which the client has no answer yet
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Command(long session, long number, long unanswered, byte[] command)
@@ -75,13 +76,14 @@ public sealed interface SessionRequest {
       }
       if (!StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
         throw new IllegalArgumentException(
-            "the key has half of a surrogate pair, which UTF-8 cannot tell from a question"
-                + " mark. Do not cut a key inside a character, and encode binary keys as text,"
-                + " such as Base64");
+            "the key has half of a surrogate pair, which would become a question mark in UTF-8. Do"
+                + " not cut a key inside a character, and encode binary keys as text, such as"
+                + " Base64");
       }
       if (timeToLive.isNegative() || timeToLive.isZero()) {
         throw new IllegalArgumentException(
-            "a key has to be remembered for some time, not " + timeToLive);
+            "a key has to be remembered for some time, so its time to live must be positive, not "
+                + timeToLive);
       }
       return new Keyed(key, timeToLive.toNanos(), command);
     }
@@ -126,7 +128,7 @@ public sealed interface SessionRequest {
   /**
    * Activates the next version of the state machine from this entry on.
    *
-   * @param version above 1
+   * @param version the version to activate, which is greater than 1
    */
   record RaiseVersion(int version) implements SessionRequest {
     @Override
@@ -136,11 +138,11 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions have a
-   * separate memory limit.
+   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions get a
+   * reserve of memory that idempotency keys cannot use.
    *
-   * @param fromIndex the first index whose pending effects also get the epoch in their ids. Those
-   *     effects have not been carried out yet
+   * @param fromIndex pending effects of the entries from this index on also get the epoch in their
+   *     ids. Their ids can still change, because those effects have not been carried out yet
    */
   record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
     @Override
@@ -152,8 +154,8 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * Gives idempotency keys a separate memory limit, and switches to compact accounting of their
-   * size.
+   * Gives idempotency keys a memory limit of their own, separate from that of sessions. From then
+   * on, each key is also counted with a smaller overhead.
    */
   record LimitKeys(long bytes) implements SessionRequest {
     @Override

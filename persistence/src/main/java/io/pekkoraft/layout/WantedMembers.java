@@ -5,7 +5,8 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.log.Configuration;
 
 /**
- * The bytes of a request to the leader for a membership change. It is not a log entry.
+ * A request that asks the leader for a membership change, with its binary encoding. The request is
+ * not a log entry.
  *
  * @param expected the current configuration, as the requester knows it
  * @param wanted the target configuration

@@ -40,8 +40,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
    * Sorts and validates the members.
    *
    * @throws IllegalArgumentException if there is no voter, if an id is listed twice or as both a
-   *     voter and a learner, or if two entries for one id differ in their incarnation or in being a
-   *     witness
+   *     voter and a learner, or if an old voter appears in another list with a different
+   *     incarnation or witness flag
    */
   public Configuration {
     if (voters.isEmpty()) {
@@ -101,7 +101,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
       Member other = find(others, one.id());
       if (other != null && other.incarnation() != one.incarnation()) {
         throw new IllegalArgumentException(
-            "member '" + one.id() + "' cannot be there in two incarnations");
+            "member '" + one.id() + "' cannot be listed with two incarnations");
       }
       if (other != null && other.witness() != one.witness()) {
         throw new IllegalArgumentException(
@@ -149,8 +149,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns whether there is a member with this id and this incarnation. A node with another data
-   * directory has another incarnation.
+   * Returns whether there is a member with this id and this incarnation. The incarnation identifies
+   * the member's data directory.
    */
   public boolean has(NodeId id, long incarnation) {
     Member member = member(id);
@@ -223,7 +223,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return find(voters, id) != null || find(outgoing, id) != null;
   }
 
-  /** Returns whether the member is a voter once the configuration is no longer joint. */
+  /** Returns whether the member is a voter. In a joint configuration, only the new voters count. */
   public boolean isStayingVoter(NodeId id) {
     return find(voters, id) != null;
   }
@@ -245,8 +245,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   /**
    * Returns an explanation if the voters include too many witnesses, and otherwise an empty string.
-   * There must be fewer witnesses than other voters. Then every majority has a full copy of what it
-   * has committed, and another member can take over when the leader is lost.
+   * There must be fewer witnesses than other voters. Then every majority includes a voter that
+   * stores the committed commands, and another member can take over when the leader is lost.
    */
   public String tooManyWitnesses() {
     long witnesses = votingWitnesses();
@@ -280,16 +280,16 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns whether there are at least this many voters once the configuration is no longer joint.
-   * Do not use it to decide a vote.
+   * Returns whether there are at least this many voters. In a joint configuration, only the new
+   * voters count. To decide a vote, use {@link #isMajority} instead.
    */
   public boolean hasVoters(int atLeast) {
     return voters.size() >= atLeast;
   }
 
   /**
-   * Returns the number of voters once the configuration is no longer joint. Only {@link
-   * #isMajority} decides a vote.
+   * Returns the number of voters. In a joint configuration, only the new voters count. To decide a
+   * vote, use {@link #isMajority} instead.
    */
   public int voterCount() {
     return voters.size();
@@ -372,11 +372,11 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns a copy without the old incarnations of the members that {@code wanted} {@linkplain
-   * #replacedBy replaces}. A replaced voter is removed. A replaced learner is exchanged for its new
-   * incarnation at once, and keeps its {@code onlyLearns} flag. That is safe because learners do
-   * not vote. If the remaining voters would not be a majority, this configuration is returned
-   * unchanged.
+   * Returns a copy without the replaced members. A member is {@linkplain #replacedBy replaced} if
+   * {@code wanted} lists its id with another incarnation. A replaced voter is removed. A replaced
+   * learner is exchanged for its new incarnation at once, and keeps its {@code onlyLearns} flag.
+   * That is safe because learners do not vote. If the remaining voters would not be a majority,
+   * this configuration is returned unchanged.
    */
   public Configuration makingRoomFor(Configuration wanted) {
     List<NodeId> replaced = replacedBy(wanted);

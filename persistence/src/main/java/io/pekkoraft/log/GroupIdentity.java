@@ -12,31 +12,43 @@ import org.apache.pekko.annotation.InternalApi;
  * @param incarnation a random number that was drawn when the group was formed, so that a group that
  *     is formed again under the same names is a different group. When a group is recovered after
  *     the loss of its majority, the lower 32 bits stay the same, and the upper 32 bits increase to
- *     encode the time of the recovery
+ *     encode the time of the recovery. The recovered group is called a successor of the old one
  */
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
-  /** The first term of a recovered or restored group is the next multiple of this number. */
+  /**
+   * A recovered or restored group starts at the first multiple of this number that is above the old
+   * group's term.
+   */
   @InternalApi public static final long TERMS = 1_000_000_000;
 
   private static final int UPPER = 32;
 
   /**
-   * The upper half of a successor's incarnation encodes its creation time in seconds, modulo this
+   * The upper 32 bits of a successor's incarnation encode its creation time in seconds, modulo this
    * period (17 years).
    */
   private static final long PERIOD = 1 << 29;
 
-  /** From this epoch second (January 2038) on, a group's first successor adds an extra period. */
+  /**
+   * The Unix time (January 2038) at which the encoded creation time wraps around. From then on, one
+   * extra period is added for a group's first successor, so that it still ranks above a first
+   * successor that was created earlier.
+   */
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
   /**
-   * The minimum increase of the upper half for a first successor. Older builds added a random value
-   * of up to 2^20 per recovery, so this covers sixteen of their recoveries.
+   * The minimum increase of the upper 32 bits for a group's first successor. Older builds added a
+   * random value of up to 2^20 per recovery, so this increase is at least as large as that of
+   * sixteen such recoveries.
    */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
-  /** A clock that is behind by fewer seconds than this (12 days) does not begin a new period. */
+  /**
+   * The tolerated clock error in seconds (12 days). If the clock is behind the predecessor's
+   * creation time by less than this, the clock is taken to be slow, rather than almost a whole
+   * period ahead.
+   */
   private static final long CLOCK_ERROR = 1 << 20;
 
   /**
@@ -50,8 +62,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the identity of a group that replaces this one. The new group also replaces all other
-   * successors of the original group that began in an earlier second.
+   * Returns the identity of a group that replaces this one. If the original group has other
+   * successors, the new group also replaces those that were created in an earlier second.
    *
    * @param time when the new group begins
    * @param isFirst whether this is the original, random incarnation, which encodes no time
@@ -82,9 +94,10 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the incarnation for a copy of a group in a cluster with another name. The lower half
-   * changes, so clients do not mistake the copy for a successor. The result is deterministic,
-   * because the copy has to recognize the epochs recorded in its state.
+   * Returns the incarnation for a copy of a group in a cluster with another name. The lower 32 bits
+   * change, so clients do not mistake the copy for a successor. The result is deterministic,
+   * because the copied state still records the original group's epochs, and the copy has to map
+   * them to its own.
    */
   @InternalApi
   public static long copiedTo(String cluster, long incarnation) {
@@ -106,7 +119,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
 
   /**
    * Returns whether {@code later} is a successor of {@code earlier}, allowing for overflow of the
-   * upper half.
+   * upper 32 bits.
    */
   @InternalApi
   public static boolean replaces(long later, long earlier) {

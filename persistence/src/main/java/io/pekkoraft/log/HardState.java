@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the latest term that this member has seen
  * @param votedFor the candidate that it voted for in that term, or null
- * @param holdOffNanos the longest time for which this member may have promised, in this run or an
- *     earlier one, to refuse other candidates after hearing from a leader; 0 if unknown
+ * @param holdOffNanos after hearing from a leader, a member promises to refuse other candidates for
+ *     some time (leader stickiness). This is the longest such time that this member may have
+ *     promised, in this run or an earlier one; 0 if unknown
  * @param needsReadmission true once this member has learned that it lost data that it had
  *     acknowledged. From then on it does not vote, acknowledge entries or become the leader
- * @param starts the latest known start of each member, including this one. Members that have never
- *     restarted are omitted
+ * @param starts the latest known process start ({@link MemberStart}) of each member, including this
+ *     one. Members that have never restarted are omitted
  */
 @StableApi
 public record HardState(
@@ -81,8 +82,8 @@ public record HardState(
   }
 
   /**
-   * Returns the number of the latest known start of the given member, or 0 if it has never
-   * restarted.
+   * Returns the {@link MemberStart#number} of the given member's latest known start, or 0 if it has
+   * never restarted.
    */
   public long startOf(NodeId member, long incarnation) {
     for (MemberStart start : starts) {

@@ -28,8 +28,8 @@ public sealed interface JournalEvent {
   /**
    * All changes since the previous batch. They apply in this order: snapshot, truncation, entries.
    *
-   * @param hardState the complete hard state, so that the newest batch alone gives the term and the
-   *     vote
+   * @param hardState the whole {@link HardState}, not only its changes, so that the term and the
+   *     vote can be read from the newest batch alone
    * @param snapshot a received snapshot that replaces the log so far, or null
    * @param truncateFrom the first index to remove before appending, or 0 to remove nothing
    * @param entries the consecutive entries to append

@@ -16,8 +16,8 @@ public record KeptLog(long firstIndex, long maxBytes, long stateBytes) {
   public static final KeptLog NONE = new KeptLog(Long.MAX_VALUE, 0, 0);
 
   /**
-   * Returns the number of log bytes that may be kept. They may use at most half of the space that
-   * remains after reserving room for a snapshot.
+   * Returns the number of log bytes that may be kept. Room for one snapshot is reserved first, and
+   * the kept entries may use at most half of the remaining free space.
    *
    * @param freeBytes the space that would be free if nothing were kept
    */

@@ -31,8 +31,8 @@ public final class LogEntry {
     /** A new configuration of members, which takes effect as soon as it is appended (Raft 6). */
     CONFIGURATION(3),
     /**
-     * A request of a session, usually a command, with the log time at which it was appended. It is
-     * encoded as a {@code SessionEntry}.
+     * A request of a session, usually a command, with the time at which the leader appended it. It
+     * is encoded as a {@code SessionEntry}.
      */
     SESSION(4);
 
@@ -72,13 +72,14 @@ public final class LogEntry {
   }
 
   /**
-   * Estimated heap cost of an entry beside its payload: object, array header and its slot in the
-   * log.
+   * The estimated heap cost of an entry without its payload: the object, the array header and the
+   * entry's slot in the log.
    */
   private static final int OVERHEAD_BYTES = 80;
 
   /**
-   * Session entries up to this size are never unloaded, because the protocol may have to read them.
+   * Session entries up to this size always keep their payload in memory, because the protocol may
+   * have to read them.
    */
   private static final int MAX_CONTROL_ENTRY_BYTES = 32;
 
@@ -212,8 +213,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns true for a command of which only the position and the chain hash are known, as on a
-   * witness.
+   * Returns true if this entry has only the position and the chain hash of a command, and not the
+   * command itself. A witness stores such entries.
    */
   public boolean lacksPayload() {
     return payload == WITHHELD;
@@ -228,8 +229,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns the chain hash of the previous entry, with which any sequence of entries can be
-   * verified.
+   * Returns the chain hash of the previous entry. With it, a sequence that starts at this entry can
+   * be verified without the earlier entries.
    */
   public long previousHash() {
     return previousHash;

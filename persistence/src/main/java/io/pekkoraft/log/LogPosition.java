@@ -3,9 +3,8 @@ package io.pekkoraft.log;
 import io.pekkoraft.annotation.StableApi;
 
 /**
- * The term and index of an entry, or of the end of a log. Positions are ordered as logs are
- * compared in an election: the later term is greater, and within one term the greater index (Raft
- * 5.4.1).
+ * The term and index of an entry, or of the end of a log. Positions are compared in the same way as
+ * logs in an election: first by term, and then by index (Raft 5.4.1).
  */
 @StableApi
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {

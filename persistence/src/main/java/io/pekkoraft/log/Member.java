@@ -10,7 +10,8 @@ import io.pekkoraft.annotation.StableApi;
  *     the same name but another incarnation, so its votes and acknowledgements do not count
  * @param address the address of its actor system, in the form {@code pekko://system@host:port}
  * @param witness true if the member votes and acknowledges entries, but stores no commands or state
- *     and never becomes the leader. This cannot change while it has the same data directory
+ *     and never becomes the leader. This flag cannot change as long as the member keeps its data
+ *     directory
  * @param onlyLearns true for a permanent learner, which the group never promotes automatically. It
  *     is false for a learner that is catching up to become a voter, and for a standby
  */
@@ -29,8 +30,7 @@ public record Member(
   }
 
   /**
-   * Returns a placeholder for a process that has yet to join under this name, and is to be a
-   * permanent learner.
+   * Returns a placeholder for a permanent learner whose process has not yet joined under this name.
    */
   public static Member toLearn(NodeId id) {
     return new Member(id, 0, "", false, true);

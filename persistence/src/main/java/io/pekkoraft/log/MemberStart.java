@@ -3,12 +3,13 @@ package io.pekkoraft.log;
 import io.pekkoraft.annotation.StableApi;
 
 /**
- * The latest known start of a member.
+ * Identifies the latest known start of a member's process.
  *
  * @param member the member's name
  * @param incarnation the identity of its data directory
- * @param number a number that is greater than that of any earlier start on the same disk. Two
- *     starts on copies of one disk have different numbers
+ * @param number the number of this start, which is greater than that of any earlier start on the
+ *     same disk. If a disk is copied, a start on the original and a start on the copy get different
+ *     numbers
  */
 @StableApi
 public record MemberStart(NodeId member, long incarnation, long number) {}

@@ -4,7 +4,10 @@ import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps stored text, such as a persistence id, from forging a line or controlling a terminal. */
+/**
+ * Escapes stored text, such as a persistence id, before it is printed. Otherwise the text could
+ * forge a line of output or send control codes to a terminal.
+ */
 @InternalApi
 public final class Printable {
   private static final Pattern CONTROLS =
@@ -13,8 +16,8 @@ public final class Printable {
   private Printable() {}
 
   /**
-   * Returns a value's text with JSON escapes for its control characters, so that JSON stays valid.
-   * Tabs remain, because they separate columns.
+   * Returns a value's text with its control characters escaped. The escapes are those of JSON, so a
+   * value that is JSON stays valid. Tabs are not escaped, because they separate columns.
    */
   public static String of(@Nullable Object value) {
     return CONTROLS

@@ -10,8 +10,8 @@ import io.pekkoraft.annotation.StableApi;
  * @param chainHash the chain hash of that entry
  * @param configuration the members at that entry
  * @param file the name of the file in the node's snapshot directory, or an empty string if there is
- *     no file, as on a witness. Each node generates its own names, and never uses another node's
- *     name as a path
+ *     no file, as on a witness. Each node generates its own file names, and never uses a file name
+ *     from another node as a path
  * @param length the size of the snapshot in bytes
  * @param contentHash the hash of its bytes in hexadecimal, which is equal for equal content
  */

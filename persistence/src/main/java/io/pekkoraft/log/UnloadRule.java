@@ -20,15 +20,15 @@ public record UnloadRule(long heapBytes) {
   public static final int MAX_BUDGET_FACTOR = 4;
 
   /**
-   * Returns how many bytes of commands are unloaded before the next snapshot, or 0 if the state is
-   * small.
+   * Returns how many bytes of unloaded commands may accumulate before the next snapshot is due.
+   * Returns 0 if the state is so small that the log fits into its heap budget.
    */
   public long diskBytes(@Nullable SnapshotDescriptor newest) {
     long half = newest == null ? 0 : newest.length() / 2;
     return half > heapBytes ? half : 0;
   }
 
-  /** Returns a new tracker, to be used for one recovery. */
+  /** Returns a new {@link Start}, to be used for one recovery. */
   public Start start() {
     return new Start(this);
   }

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log entries that are left after a sequence of batches. Each batch first empties the log if it
- * has a received snapshot, then truncates it, and then appends its entries.
+ * The log entries that are left after a sequence of batches has been applied. A batch that contains
+ * a snapshot from another member first empties the log. Then the batch's truncation is applied, and
+ * then its entries are appended.
  *
  * <p>The fold references the batches' entry lists ("runs") without copying them. It verifies
  * nothing: {@link LogContinuity} detects gaps and overlaps.

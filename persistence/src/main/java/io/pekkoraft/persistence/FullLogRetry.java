@@ -15,8 +15,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Retries a persistent actor's write while the write-ahead log is full. Pekko would otherwise stop
- * the actor. A rejected write has stored nothing, so it is safe to repeat. The actor retries,
- * rather than the plug-in, so that no write outlives its member.
+ * the actor. A rejected write has stored nothing, so it is safe to repeat. The retry is done by the
+ * actor and not by the plug-in, so that it ends when the member stops.
  */
 public final class FullLogRetry {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -27,8 +27,9 @@ public final class FullLogRetry {
   private FullLogRetry() {}
 
   /**
-   * Intercepts the messages of a retry. The actor must pass every message to this method, and must
-   * persist one event at a time.
+   * Intercepts the messages that belong to a retry: the rejection of a write, and the timer message
+   * that repeats the write. The actor must pass every message to this method, and must persist one
+   * event at a time.
    *
    * @return true if the message was consumed and must not be passed on to Pekko
    */

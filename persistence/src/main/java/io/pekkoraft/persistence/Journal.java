@@ -29,8 +29,8 @@ public interface Journal {
   }
 
   /**
-   * Compacts, but keeps the log from {@code firstIndex} on available to {@link #read}. Recovery
-   * still starts from the snapshot.
+   * Compacts, but keeps the entries from {@code firstIndex} onwards, so that {@link #read} can
+   * still return them. Recovery still starts from the snapshot.
    */
   default void compact(SnapshotDescriptor snapshot, long firstIndex) {
     compact(snapshot, firstIndex, KeptLog.NONE);
@@ -56,12 +56,12 @@ public interface Journal {
      */
     void recovered(RecoveredLog log);
 
-    /** The batch of this ticket, and all before it, are durable. */
+    /** Reports that the batch with this ticket and all earlier batches are durable. */
     void persisted(long ticket);
 
     /**
-     * Reports that the descriptor is durable. Only now may the files of older snapshots be deleted,
-     * because a restart no longer needs them.
+     * Reports that the snapshot's descriptor is durable. Only now may the files of older snapshots
+     * be deleted, because a restart no longer needs them.
      */
     default void compacted(SnapshotDescriptor snapshot) {}
 

@@ -51,13 +51,15 @@ import scala.runtime.BoxedUnit;
  * silently. If the write-ahead log is full, the write is retried instead.
  *
  * <p>This actor is separate from the member's, because an actor handles no messages while it
- * persists, and heartbeats must not wait for the disk. {@code persistAsync} could leave gaps, and
- * {@code EventSourcedBehavior} cannot keep the entries that follow a snapshot.
+ * persists, and heartbeats must not wait for the disk. It does not use {@code persistAsync}, which
+ * could leave gaps in the log. It is not an {@code EventSourcedBehavior}, because that takes a
+ * snapshot only at the newest event, and so would lose the entries that follow the Raft snapshot.
  *
- * <p>Compaction saves the descriptor as a Pekko snapshot <em>at the sequence number of the last
- * batch that it replaces</em>, and deletes events only up to that number. The newest batch always
- * stays, because it has the current hard state. Older events may also stay for lagging members.
- * Recovery skips them, and a {@link KeptLogScan} finds them on demand.
+ * <p>Compaction saves the {@link SnapshotDescriptor} as a Pekko snapshot <em>at the sequence number
+ * of the last batch that the Raft snapshot replaces</em>, and deletes events only up to that
+ * number. The newest batch always stays, because it has the current hard state. Older events may
+ * also stay for lagging members. Recovery skips them, and a {@link KeptLogScan} finds them on
+ * demand.
  */
 class JournalActor extends AbstractPersistentActor {
   private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
@@ -69,8 +71,10 @@ class JournalActor extends AbstractPersistentActor {
   private static final int PAGE = 4096;
 
   /**
-   * The page size while commands are being left on disk. The first page is small too, because it
-   * may contain a received snapshot that is large enough to require unloading.
+   * The number of events per replay request while recovery leaves commands on disk instead of
+   * keeping them in the heap (see {@link UnloadRule}). The first request is this small too, because
+   * its events may contain a snapshot from another member that is large enough to switch recovery
+   * to that mode.
    */
   private static final int SMALL_PAGE = 32;
 
@@ -84,7 +88,7 @@ class JournalActor extends AbstractPersistentActor {
   /** The write-ahead log was damaged, and events of this journal may be lost. */
   private record Lost(RuntimeException cause) implements NoSerializationVerificationNeeded {}
 
-  /** A descriptor on its way to the snapshot store, and the sequence number it is saved at. */
+  /** A compaction whose descriptor is being saved, and the sequence number at which it is saved. */
   private record Saving(Compact asked, long sequenceNr) {}
 
   private final JournalSettings settings;
@@ -104,8 +108,8 @@ class JournalActor extends AbstractPersistentActor {
   private long savedSequenceNr;
 
   /**
-   * Entries up to this index may be in old batches that are not in {@link #retained} yet. The value
-   * is 0 if there are no such batches.
+   * Entries up to this index may be in old batches that recovery has skipped, and that are
+   * therefore not in {@link #retained} yet. The value is 0 if there are no such batches.
    */
   private long unscannedIndex;
 
@@ -158,7 +162,10 @@ class JournalActor extends AbstractPersistentActor {
     }
   }
 
-  /** Pekko finds the descriptor and the highest sequence number; the events follow in pages. */
+  /**
+   * Lets Pekko's recovery load only the descriptor and the highest sequence number. This actor then
+   * replays the events itself, one page at a time.
+   */
   @Override
   public Recovery recovery() {
     return Recovery.create(SnapshotSelectionCriteria.latest(), Long.MAX_VALUE, 0);

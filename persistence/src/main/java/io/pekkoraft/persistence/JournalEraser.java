@@ -23,8 +23,9 @@ import scala.Option;
  * Deletes all events and snapshots of one persistence id, with any journal plug-in. Nothing else
  * may use the id meanwhile. Erasing an id again, or one that was never used, does no harm.
  *
- * <p>A member's log keeps one event, the <em>tombstone</em>. Otherwise an erased log would look as
- * if it had lost its snapshot descriptor. A member never starts from a log with a tombstone.
+ * <p>If the id is that of a member's log, the eraser writes one last event and keeps it: the
+ * <em>tombstone</em>. Without the tombstone, an erased log would look like a damaged log that has
+ * lost its snapshot descriptor. A member never starts from a log with a tombstone.
  */
 public final class JournalEraser {
   private static final byte[] TOMBSTONE = "pekko-raft: deleted".getBytes(StandardCharsets.UTF_8);
@@ -44,7 +45,7 @@ public final class JournalEraser {
    *
    * @param journalPlugin configuration path of the journal plug-in
    * @param snapshotPlugin configuration path of the snapshot-store plug-in
-   * @return completed by an actor when the deletion is durable
+   * @return a stage that is completed, on an actor's thread, when the deletion is durable
    */
   public static CompletionStage<Done> erase(
       ExtendedActorSystem system, String journalPlugin, String snapshotPlugin, String id) {

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Version 2 added the flags above 8, and {@link LogEntry.Kind#SKIP} entries. Version 3 added
- * {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, starts, learners, witnesses
- * and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each record is
- * written in the oldest version that can represent it, so a group that does not use the newer
- * features can be downgraded. Version 1 is read but no longer written.
+ * {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, process starts, learners,
+ * witnesses and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each
+ * record is written in the oldest version that can represent it, so a group that does not use the
+ * newer features can be downgraded. Version 1 is read but no longer written.
  *
  * <p>{@link LogValues} and {@link EntryRun} encode the fields. Any change to the layout needs a new
  * version, and older versions must stay readable.

@@ -8,8 +8,9 @@ import io.pekkoraft.log.UnloadRule;
 /**
  * The settings for opening a member's journal.
  *
- * @param founded the expected owner. The group, the node, its incarnation, and the ids and
- *     incarnations of the voters must match the journal's first event. Addresses may differ
+ * @param founded the expected first event, which identifies the journal's owner. Its group, node
+ *     and node incarnation, and the ids and incarnations of its voters, must match the stored first
+ *     event. Addresses may differ
  * @param mayFound whether an empty journal may be initialized: true only when the group is being
  *     formed, or this member is being admitted
  * @param journalPlugin configuration path of the journal plug-in; empty for the actor system's

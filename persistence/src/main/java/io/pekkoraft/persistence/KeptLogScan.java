@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scans the batches before the snapshot, which are kept for lagging members and skipped by
- * recovery. Reports them to the parent actor, and then stops.
+ * Scans the batches that precede the snapshot. They are kept for lagging members, and recovery
+ * skips them. This actor reports them to its parent, and then stops.
  */
 final class KeptLogScan extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(KeptLogScan.class);
@@ -81,7 +81,7 @@ final class KeptLogScan extends AbstractActor {
       return;
     }
     LOG.warn(
-        "{}: the kept log cannot be read, so members get a snapshot",
+        "{}: the kept log cannot be read, so lagging members get a snapshot instead",
         persistenceId,
         failure.cause());
     end(new Found(new RetainedBatches()));

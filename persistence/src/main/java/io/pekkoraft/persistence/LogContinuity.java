@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the log while a journal's batches are replayed. It reports missing entries, broken hash
  * chains, and a mismatch with the snapshot.
  *
- * <p>The first batches may contain entries that the snapshot covers, and whose predecessors are
- * deleted. The log may also end before the snapshot's index, if the snapshot became durable before
- * the entries did. The next entry then follows the snapshot directly.
+ * <p>The first batches may contain entries that the snapshot covers, and the entries before those
+ * may already be deleted. The log may also end before the snapshot's index, if the snapshot became
+ * durable before the entries did. The next entry then follows the snapshot directly.
  */
 final class LogContinuity {
   private @Nullable SnapshotDescriptor snapshot;

@@ -13,9 +13,9 @@ import io.pekkoraft.persistence.wal.store.EventsLostException;
 public final class Readmission {
   /** Advice for the operator. */
   public static final String ADVICE =
-      "It must not vote or acknowledge entries, because confirmed writes could be"
-          + " lost. Put back its newest data directory, if that still exists anywhere, never an"
-          + " older copy. Without it this member can only come back as a new one";
+      "It must not vote or acknowledge entries, because confirmed writes could be lost. Put back"
+          + " its newest data directory, if that still exists anywhere. Never use an older copy."
+          + " Without that directory, this member can only come back as a new one";
 
   private static final String LOST_LOG =
       "this member has lost a part of its log that it had acknowledged: its data directory"
@@ -24,7 +24,7 @@ public final class Readmission {
   private Readmission() {}
 
   /**
-   * Returns the failure of a member whose log is shorter than what it had acknowledged to the
+   * Returns the failure for a member that has lost log entries which it had acknowledged to the
    * leader.
    */
   public static JournalRefusedException ofLostLog() {

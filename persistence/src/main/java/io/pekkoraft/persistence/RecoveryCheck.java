@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryCheck {
   private final String persistenceId;
 
-  /** Null to accept any owner that matches the persistence id. */
+  /** The expected first event, or null to accept any owner that matches the persistence id. */
   private final @Nullable Founded expected;
 
   private @Nullable Founded founded;
@@ -40,7 +40,7 @@ public final class RecoveryCheck {
   }
 
   /**
-   * Sets the descriptor from which recovery starts.
+   * Sets the snapshot descriptor from which recovery starts.
    *
    * @throws JournalRefusedException if the journal has another owner
    */

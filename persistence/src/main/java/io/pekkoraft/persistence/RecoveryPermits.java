@@ -7,11 +7,13 @@ import org.apache.pekko.persistence.RecoveryPermitter;
 
 /**
  * Lets the persistent actors of a member recover without waiting for one of Pekko's recovery
- * permits. All plug-ins share those permits. Entities that wait for the replicated journal may hold
- * all of them, and the journal's member could then not start until the entities give up.
+ * permits. All plug-ins share those permits. Entities that are waiting for the replicated journal
+ * may hold all of the permits. If the member that runs that journal needed a permit too, it could
+ * not start until the entities gave up.
  *
- * <p>The actor grants itself a permit. Pekko's count stays right, because the actor still asks for
- * one permit and returns one. It only has to ignore the second grant.
+ * <p>Instead, each of these actors grants itself a permit. Pekko's count of permits stays right,
+ * because the actor still asks for one permit and returns one. The actor only has to ignore Pekko's
+ * own grant when that arrives.
  */
 public final class RecoveryPermits {
   /** The message with which Pekko lets an actor recover. */

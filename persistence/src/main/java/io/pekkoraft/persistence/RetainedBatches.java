@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the batches that the journal still holds, and the highest log index that depends on each.
- * Compaction and {@link LogReader} find their batches here.
+ * Tracks the batches that the journal still holds. For each batch, it records the highest log index
+ * that the batch or an earlier one may contain. Compaction and {@link LogReader} find their batches
+ * here.
  */
 final class RetainedBatches {
 
@@ -20,12 +21,12 @@ final class RetainedBatches {
   /** At most this many batches stay for absent members, because each takes some heap. */
   static final int MAX_KEPT_BATCHES = 500_000;
 
-  // Estimates of the bytes that are stored beside the payloads.
+  // Estimates of the bytes that are stored in addition to the payloads.
   private static final int BATCH_OVERHEAD = 128;
   private static final int ENTRY_OVERHEAD = 16;
 
   /**
-   * A stored batch. Entries up to {@code highestIndex} may depend on this batch or an earlier one.
+   * A stored batch. This batch and the earlier ones hold no valid entry above {@code highestIndex}.
    *
    * @param bytes the total size of the payloads
    */
@@ -163,7 +164,7 @@ final class RetainedBatches {
   /**
    * Returns the sequence number of the last batch that can be deleted, or 0 if there is none.
    *
-   * @param firstIndex the log from this entry on stays in any case
+   * @param firstIndex the index from which all entries must be kept
    * @param freeBytes the free space on the disk
    */
   long lastUnneeded(long firstIndex, KeptLog kept, long freeBytes) {

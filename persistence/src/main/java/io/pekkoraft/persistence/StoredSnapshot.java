@@ -7,7 +7,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
  * The content of the journal's Pekko snapshot: not the state itself, but the descriptor of its
  * file.
  *
- * @param founded the journal's first event, restated because that event is deleted
+ * @param founded the journal's first event, repeated here because compaction deletes that event
  * @param snapshot the newest snapshot of the state machine
  */
 public record StoredSnapshot(Founded founded, SnapshotDescriptor snapshot) {}

@@ -69,7 +69,8 @@ final class ArteryStreams {
               : ((Association.OutboundStreamMatValues) stream.getValue()).streamKillSwitch();
       if (end != null && association.isStreamActive(queue)) {
         if (queue != CONTROL_QUEUE) {
-          // Otherwise Artery counts a failure, and ends the actor system after a few of them.
+          // Without a stop reason, Artery counts the abort as a failure. After a few failures it
+          // terminates the actor system.
           setStopReason.invoke(association, queue, idle);
         }
         end.abort(idle);

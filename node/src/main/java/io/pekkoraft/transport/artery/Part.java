@@ -10,7 +10,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
  * @param place the zero-based index of this part
  * @param parts the total number of parts
  */
-@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Part(String process, long message, int place, int parts, byte[] bytes)
     implements DeadLetterSuppression {
 

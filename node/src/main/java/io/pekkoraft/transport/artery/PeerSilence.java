@@ -1,10 +1,12 @@
 package io.pekkoraft.transport.artery;
 
 /**
- * Decides when to replace Artery's connections to one peer. That happens when the peer's port
- * becomes reachable again after a network partition. Replacing connections loses their queued
- * messages, so it is avoided for a slow or frozen peer, whose port stays reachable. It is also
- * avoided if the peer answers probes while connection attempts time out, as on a congested network.
+ * Decides when to replace Artery's connections to one peer. While the peer does not answer a probe
+ * message, the caller tests the peer's port by trying to connect to it. The connections are
+ * replaced when the port becomes reachable again after a network partition. Replacing them loses
+ * their queued messages, so they are kept for a slow or frozen peer, whose port stays reachable.
+ * They are also kept if the peer answers probes while connection attempts time out, as on a
+ * congested network.
  */
 final class PeerSilence {
   enum Step {
@@ -49,8 +51,8 @@ final class PeerSilence {
   }
 
   /**
-   * Records an answer to a probe. It does not clear a detected partition, because it shows only
-   * that one of the connections works.
+   * Records an answer to a probe. If a partition has already been detected, the answer does not
+   * cancel that finding, because it shows only that one of Artery's connections works.
    */
   void answered() {
     if (failedTries < TRIES_OF_A_CUT) {

@@ -26,11 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces Artery's connections when a network partition has healed. During a partition TCP doubles
- * the time between its retransmissions, up to two minutes, and Artery would wait for the next one.
+ * Replaces Artery's connections when a network partition has healed. During a partition, TCP
+ * doubles the time between its retransmissions, up to two minutes. Without new connections, Artery
+ * would have to wait for the next retransmission.
  *
- * <p>The probe is Pekko's {@code Identify}, which any actor system answers. {@link PeerSilence}
- * decides when to reconnect.
+ * <p>This actor probes each peer with Pekko's {@code Identify} message, which any actor system
+ * answers. {@link PeerSilence} decides when to reconnect.
  */
 public final class Reconnector {
   private static final Logger LOG = LoggerFactory.getLogger(Reconnector.class);
@@ -63,8 +64,8 @@ public final class Reconnector {
             system.systemActorOf(
                 Behaviors.setup(context -> new Reconnector(context, streams).behavior()),
                 "pekko-raft.reconnector",
-                // Pekko's TCP uses this dispatcher too. If it stalls, this actor stalls with it,
-                // and does not mistake a series of failed attempts for a partition.
+                // Pekko's TCP uses this dispatcher too. If the dispatcher stalls, this actor stalls
+                // as well, so it does not mistake the failed connection attempts for a partition.
                 DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       }
     } catch (ReflectiveOperationException | LinkageError unknown) {

@@ -1,7 +1,7 @@
 /**
- * Messages that are too large for an Artery frame travel in parts. Start at {@link
- * io.pekkoraft.transport.artery.PartsActor}. {@link io.pekkoraft.transport.artery.Reconnector}
- * replaces the connections of Artery after a partition.
+ * Helpers for sending messages over Artery. A message that is too large for an Artery frame travels
+ * in parts. Start at {@link io.pekkoraft.transport.artery.PartsActor}. {@link
+ * io.pekkoraft.transport.artery.Reconnector} replaces the connections of Artery after a partition.
  */
 @InternalApi
 @NullMarked

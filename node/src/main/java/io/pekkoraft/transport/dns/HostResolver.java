@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * results for 30 seconds, so it is only the fallback. Blocks.
  *
  * <p>Netty's DNS resolver is not used, because it would add two modules whose versions must match
- * an application's own Netty, and would still need an event loop and the fallback.
+ * an application's own Netty. It would also need an event loop, and the JVM's resolver would still
+ * be needed as a fallback.
  */
 public final class HostResolver {
   private final File hosts;

@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The order in which the system's resolver tries a name, as resolv.conf(5) describes it.
+ * The domains that the system's resolver appends to a host name, and the order in which it tries
+ * the resulting names, as resolv.conf(5) describes.
  *
  * @param ndots a name with fewer dots is first tried with the search domains appended
  */
@@ -19,7 +20,7 @@ record SearchDomains(List<String> domains, int ndots) {
   private static final Pattern NDOTS = Pattern.compile("ndots:(\\d{1,9})");
   private static final int MAX_NDOTS = 15;
 
-  /** Reads resolv.conf, and the two variables that override it. Blocks. */
+  /** Reads resolv.conf, and the two environment variables that override it. Blocks. */
   static SearchDomains read(Path file, Map<String, String> environment) {
     List<String> lines = new ArrayList<>();
     try {

@@ -43,9 +43,10 @@ final class Watchdog {
     } else if (missed == PATIENCE && blocked != null) {
       LOG.warn(
           "The thread {} has been blocked for {} ms, and all members of this process stand still"
-              + " with it. Nothing may block in a state machine that appliesQuickly, or in a"
-              + " callback while pekko-raft.direct-completion is on. If the stack shows no code of"
-              + " yours, the machine is probably overloaded. Its stack:{}",
+              + " with it. Nothing may block in a state machine that returns true from"
+              + " appliesQuickly(), or in a callback while pekko-raft.direct-completion is on. If"
+              + " the stack shows no code of yours, the machine is probably overloaded. Its"
+              + " stack:{}",
           blocked.getName(),
           missed * INTERVAL.toMillis(),
           Arrays.stream(blocked.getStackTrace())

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the certificate that a process presents, and warns once a day when it is about to
- * expire. In a chain, the earliest expiry counts. Thread-safe.
+ * expire. For a certificate chain, it monitors the certificate that expires first. Thread-safe.
  */
 public final class CertificateExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
@@ -102,8 +102,8 @@ public final class CertificateExpiry {
 
   /**
    * Returns how long before the expiry the warnings begin. This is at most a quarter of the
-   * lifetime, so a short-lived certificate causes no warning if it is renewed as usual, with a
-   * third of its lifetime left.
+   * certificate's lifetime. A short-lived certificate is usually renewed when a third of its
+   * lifetime is left, so it causes no warning.
    */
   private static Duration notice(X509Certificate certificate) {
     Duration quarter =

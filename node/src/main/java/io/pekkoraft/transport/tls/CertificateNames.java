@@ -65,7 +65,7 @@ record CertificateNames(Set<String> hosts) {
                     : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
   }
 
-  /** A wildcard matches exactly the leftmost label (RFC 6125, 6.4.3). */
+  /** A wildcard stands for exactly one label, the leftmost one (RFC 6125, 6.4.3). */
   private static boolean isWildcardOf(String name, String host) {
     int dot = host.indexOf('.');
     return name.startsWith("*.") && dot > 0 && host.substring(dot).equals(name.substring(1));

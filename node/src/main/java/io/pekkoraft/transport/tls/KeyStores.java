@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The key store and trust store of an actor system, loaded again when their files change. Artery
  * and the direct connections share one instance, so they always present the same certificate. The
- * files are polled on the blocking dispatcher. They cannot be read when Artery requests an SSL
- * engine, because that may happen on a thread that also runs members.
+ * files are polled on the blocking dispatcher. Reading them on demand is not an option, because
+ * Artery may request an SSL engine on a thread that also runs members, and that thread must not
+ * block.
  */
 public final class KeyStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(KeyStores.class);
@@ -57,7 +58,10 @@ public final class KeyStores implements Extension {
     }
   }
 
-  /** Stores that have been loaded, and wait until their certificate is valid. */
+  /**
+   * A key store and trust store that have been loaded, but are not used until their certificate
+   * becomes valid.
+   */
   private record Pending(SSLEngineProvider provider, X509Certificate certificate) {}
 
   private final List<Path> files;
@@ -87,7 +91,10 @@ public final class KeyStores implements Extension {
     return current;
   }
 
-  /** Loads the files if they have changed. Unusable ones are reported once. Blocks. */
+  /**
+   * Loads the files if they have changed. If the new files are unusable, a warning is logged once.
+   * Blocks.
+   */
   synchronized void reload() {
     List<ByteBuffer> now = read();
     if (!now.equals(contents)) {

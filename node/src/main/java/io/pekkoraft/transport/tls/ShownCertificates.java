@@ -19,7 +19,7 @@ final class ShownCertificates {
   private ShownCertificates() {}
 
   /**
-   * Returns the chain, the process's own certificate first. Blocks.
+   * Returns the certificate chain, starting with the process's own certificate. Blocks.
    *
    * @throws SSLException if the provider has no private key with a certificate
    */

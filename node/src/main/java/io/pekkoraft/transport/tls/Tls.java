@@ -158,16 +158,17 @@ public final class Tls {
           && loggedCauses.size() < MAX_LOGGED_CAUSES
           && loggedCauses.add(cause)) {
         LOG.warn(
-            "a TLS handshake failed because a certificate was rejected: {}. All processes"
-                + " need unexpired certificates from an authority that the others trust:"
+            "a TLS handshake failed because a certificate was rejected: {}. All processes need"
+                + " unexpired certificates from an authority that the others trust: check"
                 + " pekko.remote.artery.ssl.",
             cause);
       }
     }
 
     /**
-     * Checks that the peer's certificate names the host of this Artery address, or the same hosts
-     * as the local certificate. Returns the reason for a mismatch, or null.
+     * Checks the peer's certificate. It must either name the host in the given Artery address, or
+     * name the same hosts as the local certificate. Returns the reason for rejecting it, or null if
+     * it is acceptable.
      */
     public @Nullable String objection(String process) {
       SSLSession session = engine().getSession();
@@ -187,9 +188,9 @@ public final class Tls {
   }
 
   /**
-   * Returns whether a certificate caused a handshake failure. This excludes timeouts and peers that
-   * close mid-handshake. Such a peer sends a plaintext alert where encrypted data is expected,
-   * which appears as a padding error.
+   * Returns whether a certificate caused a handshake failure. The result is false for a timeout,
+   * and for a peer that closes the connection during the handshake. Such a peer sends a plaintext
+   * alert where encrypted data is expected, which appears as a padding error.
    */
   static boolean isCertificateFailure(Throwable refusal) {
     return refusal instanceof SSLPeerUnverifiedException

@@ -1,6 +1,7 @@
 /**
- * TLS for the members' connections, with Artery's keys: reloading, host names and expiry. Start at
- * {@link io.pekkoraft.transport.tls.Tls}.
+ * Secures the members' connections with TLS, using Artery's keys. This package also reloads key
+ * stores, checks host names and monitors the expiry of certificates. Start at {@link
+ * io.pekkoraft.transport.tls.Tls}.
  */
 @InternalApi
 @NullMarked

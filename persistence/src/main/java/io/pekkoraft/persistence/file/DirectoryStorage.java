@@ -194,7 +194,7 @@ public final class DirectoryStorage implements Storage {
 
   @Override
   public StorageFile openForReading(String name) throws IOException {
-    readers.merge(name, 1, Integer::sum); // before opening, because a deletion may be running
+    readers.merge(name, 1, Integer::sum); // first, so that deleteGradually sees this reader
     Runnable closed = () -> readers.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1);
     try {
       return new LocalFile(existing(name), false, closed);
@@ -250,8 +250,9 @@ public final class DirectoryStorage implements Storage {
 
   /**
    * Flushes a directory, so that its entries are durable. An interrupt closes the channel and hides
-   * the result of the flush. The flush is then repeated on a second channel, which was opened in
-   * advance so that it still reports any I/O error.
+   * the result of the flush. The flush is then repeated on a second channel. That channel is opened
+   * before the first flush, because a channel that is opened later might not report an I/O error of
+   * that flush.
    */
   public static void sync(Path directory) throws IOException {
     if (!PosixSupport.isPresent(directory)) {

@@ -7,8 +7,9 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells an unreadable block from an outage of the disk. Both fail a read with the same error. But
- * an outage of shared storage hits all members at once, and they must not all give up their data.
+ * Distinguishes an unreadable block from an outage of the disk. Both make a read fail with the same
+ * error. The difference matters because an outage of shared storage hits all members at once, and
+ * they must not all treat their data as lost.
  */
 @InternalApi
 public final class FailedReads {
@@ -43,7 +44,10 @@ public final class FailedReads {
     }
   }
 
-  /** Rewrites and flushes a directory's metadata, which needs neither a file nor free space. */
+  /**
+   * Returns whether the disk accepts writes. The test rewrites and flushes a directory's metadata,
+   * so it needs neither a file nor free space.
+   */
   public static boolean diskAcceptsWrites(Path directory) {
     try {
       Files.setLastModifiedTime(directory, Files.getLastModifiedTime(directory));

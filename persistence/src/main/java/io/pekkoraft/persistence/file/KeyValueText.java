@@ -37,7 +37,7 @@ public record KeyValueText(String kind) {
     }
 
     /**
-     * Checks the key and returns this line. For files whose keys have a fixed order.
+     * Checks the key and returns this line. Use it to read files whose keys have a fixed order.
      *
      * @throws IllegalArgumentException if it has another key
      */

@@ -17,7 +17,7 @@ public final class LinkRefusedException extends IOException {
             + "] is a symbolic link to ["
             + target
             + "]; replace it with the real file or directory, because a link could redirect the"
-            + " store");
+            + " store to other data");
   }
 
   /** Throws this exception if the path is a symbolic link. */

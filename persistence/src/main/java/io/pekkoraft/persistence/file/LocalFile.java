@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * A file of the local file system that no interrupt can close.
  *
  * <p>An interrupt closes a {@link FileChannel}, so reads and writes use a {@link RandomAccessFile}.
- * Only flushes use a separate channel, because {@code RandomAccessFile} cannot flush without the
- * metadata. If an interrupt closes that channel, the flush is repeated on the {@code
- * RandomAccessFile}. Its descriptor was open all along, so it still reports any write error that
- * the interrupt has hidden.
+ * Only flushes use a separate channel, because {@code RandomAccessFile} cannot flush the data
+ * without also flushing the metadata. If an interrupt closes that channel, the flush is repeated on
+ * the {@code RandomAccessFile}. Its descriptor was open all along, so it still reports any write
+ * error that the interrupt has hidden.
  */
 final class LocalFile implements StorageFile {
   private final Path path;

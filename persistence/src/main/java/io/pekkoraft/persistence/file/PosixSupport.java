@@ -23,7 +23,10 @@ public final class PosixSupport {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
-  /** Allows this JVM to use the file system without POSIX permissions and directory flushes. */
+  /**
+   * Allows this JVM to use the given file system, even if it supports neither POSIX permissions nor
+   * directory flushes.
+   */
   public static void waive(FileSystem files) {
     WAIVED.add(files);
   }

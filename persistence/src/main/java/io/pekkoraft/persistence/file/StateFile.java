@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** One file of a snapshot that is a list of files. Its content must never change. */
+/** One file in a snapshot that consists of several files. The file's content must never change. */
 @StableApi
 public interface StateFile {
 
@@ -53,7 +53,7 @@ public interface StateFile {
     DirectoryStorage.sync(target);
   }
 
-  /** Returns a file of the local file system, under its own name. */
+  /** Returns a {@code StateFile} for a local file. Its name is the last element of the path. */
   static StateFile of(Path file) {
     return new StateFile() {
       @Override

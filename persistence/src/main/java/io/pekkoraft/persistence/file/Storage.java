@@ -35,8 +35,8 @@ public interface Storage extends AutoCloseable {
   void delete(String name) throws IOException;
 
   /**
-   * Deletes a file that may be large. It may take longer than {@link #delete}, so that flushes of
-   * other files do not have to wait for it.
+   * Deletes a file that may be large. The space may be freed in steps, so that flushes of other
+   * files do not have to wait for the whole deletion. This can take longer than {@link #delete}.
    */
   default void deleteGradually(String name) throws IOException {
     delete(name);

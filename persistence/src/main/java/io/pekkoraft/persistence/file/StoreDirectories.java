@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Resolves the directory of a store: its own setting, or by default a subdirectory of the node's
- * data directory.
+ * Resolves the directory of a store. That is the directory in the store's own setting, or by
+ * default a subdirectory of the node's data directory.
  */
 @InternalApi
 public final class StoreDirectories {
@@ -26,7 +26,7 @@ public final class StoreDirectories {
    *
    * @param plugin the store's section of the configuration
    * @param all the actor system's configuration
-   * @param section path of the store's section, for the error
+   * @param section the configuration path of that section, for the error message
    * @param inDataDirectory the store's directory in a data directory
    * @throws IllegalArgumentException if neither the store's directory nor the data directory is set
    */

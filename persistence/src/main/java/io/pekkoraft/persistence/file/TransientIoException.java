@@ -7,8 +7,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine has refused an operation, for example for lack of space, quota or file descriptors.
- * No stored data is in doubt, so the operation is repeated until it succeeds.
+ * The operating system has refused an operation, for example for lack of space, quota or file
+ * descriptors. Stored data is not affected, so the operation is repeated until it succeeds.
  */
 @InternalApi
 public final class TransientIoException extends IOException {
@@ -17,7 +17,10 @@ public final class TransientIoException extends IOException {
   /** The pause between two attempts. */
   public static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Bounds the search, because a chain of causes can be cyclic. */
+  /**
+   * The maximum number of causes that {@link #isCauseOf} examines, because a chain of causes can be
+   * cyclic.
+   */
   private static final int MAX_CAUSES = 20;
 
   public TransientIoException(String message, @Nullable Throwable cause) {
@@ -36,9 +39,11 @@ public final class TransientIoException extends IOException {
   }
 
   /**
-   * Judges by the call that has failed, because the JDK hides the error number and translates the
-   * message. A failed read or flush does not count, because it puts data in doubt. Nor does a
-   * subclass, which states a lasting fact such as a missing file or malformed JSON.
+   * Returns whether the operating system has refused a write or a file system operation. This
+   * method looks at the stack trace to see which call has failed, because the JDK hides the error
+   * number and localizes the message. A failed read or flush does not count, because data may be
+   * lost. Subclasses of the two exception types do not count either, because they report a
+   * permanent problem, such as a missing file or malformed JSON.
    */
   private static boolean isRefusedSystemCall(Throwable failure) {
     StackTraceElement[] stack = failure.getStackTrace();
@@ -53,7 +58,10 @@ public final class TransientIoException extends IOException {
         && stack[0].getMethodName().contains("write");
   }
 
-  /** An application's state machine may pass on nothing but the message of its native library. */
+  /**
+   * Recognizes a full disk by the error message, because an application's state machine may report
+   * only the message that it got from a native library.
+   */
   private static boolean quotesFullDisk(Throwable failure) {
     return failure instanceof IOException
         && String.valueOf(failure.getMessage()).contains("No space left on device");

@@ -40,7 +40,8 @@ public final class BackupFile {
     return new SequenceInputStream(text, state) {
       @Override
       public long skip(long count) throws IOException {
-        // The inherited method would read the files that an incremental backup skips.
+        // The inherited method skips by reading, so it would read even the files that an
+        // incremental backup does not need to copy.
         return text.available() > 0 ? text.skip(count) : state.skip(count);
       }
     };
@@ -62,7 +63,10 @@ public final class BackupFile {
         });
   }
 
-  /** Like {@link #save}, but a list of files becomes an {@link IncrementalBackup}. */
+  /**
+   * Like {@link #save}, but if the state consists of several files, it is saved as an {@link
+   * IncrementalBackup}.
+   */
   public static BackupHeader saveIncrementally(InputStream backup, Path file) throws IOException {
     BackupHeader header = BackupHeader.read(backup, file.toString());
     if (!header.hasList()) {
@@ -140,7 +144,8 @@ public final class BackupFile {
           try {
             discard(file, directory.resolve(name.group(1)));
           } catch (DirectoryNotEmptyException foreignFiles) {
-            // Another program's files stay, and must not prevent the next backup.
+            // The directory holds files of another program. They are left alone, and must not
+            // prevent the next backup.
           }
         }
       }
@@ -149,7 +154,10 @@ public final class BackupFile {
     }
   }
 
-  /** Whether a backup is incremental, but its file system cannot share files between backups. */
+  /**
+   * Returns true if the backup is incremental and its file system has no hard links, so that
+   * backups cannot share files.
+   */
   public static boolean lacksHardLinks(Path backup) {
     Path files = IncrementalBackup.directoryOf(backup);
     Path probe = files.resolve(ListedFile.PREFIX + "probe");
@@ -168,8 +176,8 @@ public final class BackupFile {
 
   /**
    * Deletes the finished or unfinished file of a backup. The file of an incremental backup is
-   * renamed first. That prevents its writer from finishing it, and lets {@link #deleteUnfinished}
-   * complete the deletion after a crash.
+   * renamed first. The renaming prevents a concurrent writer from finishing the backup, and lets
+   * {@link #deleteUnfinished} complete the deletion after a crash.
    */
   private static void discard(Path file, Path backup) throws IOException {
     if (!Files.exists(IncrementalBackup.directoryOf(backup))) {

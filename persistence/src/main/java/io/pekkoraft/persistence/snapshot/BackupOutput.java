@@ -11,7 +11,7 @@ import java.util.EnumSet;
 
 /**
  * Writes a file of a backup, which is durable once it is closed. The file is opened once and only
- * appended to, because mounted buckets allow nothing else.
+ * appended to, because a cloud storage bucket that is mounted as a file system allows nothing else.
  */
 public final class BackupOutput extends OutputStream {
   private final FileChannel channel;
@@ -45,7 +45,8 @@ public final class BackupOutput extends OutputStream {
     while (rest.hasRemaining()) {
       unflushed += channel.write(rest);
     }
-    // One large flush would hold up a log on the same disk.
+    // Flush in small steps, because one large flush would delay the writes of a Raft log on the
+    // same disk.
     if (unflushed >= SnapshotWriter.MAX_UNFLUSHED_BYTES) {
       channel.force(false);
       unflushed = 0;

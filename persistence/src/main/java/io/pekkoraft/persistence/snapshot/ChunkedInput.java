@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Reads what a {@link ChunkedOutput} wrote. Each chunk is verified before its bytes are returned,
- * and no allocation exceeds the remaining size of the file.
+ * and a damaged length field cannot cause an allocation that is larger than the rest of the file.
  */
 final class ChunkedInput {
   private final StorageFile file;

@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The list at the beginning of a snapshot that consists of files (docs/format.md, "Lists of
  * files"). To the protocol, such a snapshot is one range of bytes: this list, followed by the
- * content of each file. The list has the hash of each file, so its own hash covers the whole range.
+ * content of each file. The list contains the hash of each file, so the hash of the list covers the
+ * whole range.
  */
 public final class FileList {
 
-  /** The suffix of the content hash and of the file name of a snapshot that consists of files. */
+  /**
+   * Marks a snapshot that consists of files. Both its content hash and its file name end with this
+   * suffix.
+   */
   static final String SUFFIX = ".list";
 
   private static final int VERSION = 1;
@@ -87,7 +91,7 @@ public final class FileList {
     return (int) count;
   }
 
-  /** Returns whether a content hash, or the name of a snapshot file, is that of a list of files. */
+  /** Returns whether a content hash or a file name belongs to a snapshot that consists of files. */
   public static boolean isList(String hashOrName) {
     return hashOrName.endsWith(SUFFIX);
   }
@@ -170,7 +174,7 @@ public final class FileList {
     return hashOf(bytes);
   }
 
-  /** Returns the part of the list's file name that follows the index. */
+  /** Returns the end of the list's file name, which is the part after the snapshot's log index. */
   String nameEnding() {
     return contentHash().substring(0, 16) + SUFFIX;
   }
@@ -187,14 +191,14 @@ public final class FileList {
     return files;
   }
 
-  /** Returns the length of the whole range. */
+  /** Returns the total length of the list and all its files. */
   long length() {
     return length;
   }
 
   /**
-   * Returns the file that contains the offset, keyed by its start, or null if the offset is within
-   * the list.
+   * Returns the file that contains the offset, together with the offset at which that file starts.
+   * Returns null if the offset is within the list itself.
    */
   Map.@Nullable Entry<Long, ListedFile> fileAt(long offset) {
     return byOffset.floorEntry(offset);

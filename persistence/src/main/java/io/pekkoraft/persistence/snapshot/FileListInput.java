@@ -12,8 +12,9 @@ import java.util.Objects;
  * Reads a {@link FileList} and its files as one stream. Each chunk is verified before any of its
  * bytes is returned, and skipping reads nothing. No file stays open between two calls.
  *
- * <p>Because the files form one byte range, their transfer needs no additional message types. A
- * receiver skips the files that it already has, as it does after an interrupted transfer.
+ * <p>Because the files form one byte range, they can be transferred with the same messages as a
+ * single-file snapshot. A receiver skips a file that it already has by asking for a later offset,
+ * just as it does to resume an interrupted transfer.
  */
 final class FileListInput extends InputStream {
 

@@ -29,9 +29,9 @@ public final class FileListReceiver implements Closeable {
   private static final String SOURCE = "a received snapshot";
 
   /**
-   * The number of bytes to skip before requesting the next part. Skipping takes time, because each
-   * skipped file is hashed, and the sender releases its snapshot if it waits too long for a
-   * request.
+   * After skipping this many bytes, the receiver requests the next part before it skips more.
+   * Skipping takes time, because each skipped file is hashed. Without this limit, the sender might
+   * wait too long for a request and release its snapshot.
    */
   private static final long MAX_SKIPPED_BYTES_PER_PART = 256 << 20;
 
@@ -46,7 +46,10 @@ public final class FileListReceiver implements Closeable {
   private @Nullable StorageFile arriving;
   private OutputStream target = listBytes;
 
-  /** The end of the piece that is arriving: the size of the list, the list, or a file. */
+  /**
+   * The end offset of the piece that is arriving. A piece is the list's size field, the rest of the
+   * list, or one file.
+   */
   private long end = Integer.BYTES;
 
   private long position;
@@ -123,7 +126,10 @@ public final class FileListReceiver implements Closeable {
     return SnapshotFiles.received(index) + of.nameEnding();
   }
 
-  /** Stores the list, which protects its files in the pool from deletion, even across restarts. */
+  /**
+   * Stores the list, and deletes the list of any earlier transfer. The {@link FilePool} keeps all
+   * files that a stored list names, even across restarts.
+   */
   private void replaceEarlierTransfer(FileList wanted) throws IOException {
     String name = nameWhileArriving(wanted);
     pool.linkOrCopy(StateFile.of(name, wanted.bytes()), ARRIVING);

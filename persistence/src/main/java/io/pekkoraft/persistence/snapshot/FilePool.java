@@ -31,12 +31,15 @@ final class FilePool {
   private final Storage storage;
 
   /**
-   * The open holds. They are referenced weakly, because a backup's stream is never closed if the
-   * HTTP client disconnects before the response.
+   * The open holds. They are referenced weakly, because some are never closed: a backup's stream,
+   * and with it its hold, stays open if the HTTP client disconnects before the response.
    */
   private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /** The hashes from the last snapshot that was written, by the identity of each file on disk. */
+  /**
+   * Caches the hashes of the files in the last snapshot that was written. The keys come from {@link
+   * #identityOf}.
+   */
   private final Map<String, ListedFile> hashed = new ConcurrentHashMap<>();
 
   FilePool(Storage storage) {
@@ -174,7 +177,10 @@ final class FilePool {
     return new FileListInput(list, storage, this::putAside, hold);
   }
 
-  /** Renames a damaged file, so that the next snapshot verifies, hashes and links it again. */
+  /**
+   * Renames a damaged file, so that the next snapshot does not reuse it. That snapshot verifies,
+   * hashes and links the state machine's file again.
+   */
   synchronized void putAside(ListedFile damaged) throws IOException {
     if (storage.list().contains(damaged.storedName())) {
       hashed.values().removeIf(file -> file.hash().equals(damaged.hash()));

@@ -79,7 +79,8 @@ public final class FileSnapshotStore extends SnapshotStore {
     try {
       snapshots = opening.call();
     } catch (Exception cannotOpen) {
-      // Each request tries again. An actor that failed to start would not reply.
+      // Each request tries to open the store again. Throwing here would stop this actor, and
+      // requests would then get no reply.
       LOG.error("The snapshot store cannot be opened", cannotOpen);
     }
   }
@@ -95,9 +96,9 @@ public final class FileSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * Detects a failed save, after which Pekko deletes that sequence number to remove a partial
-   * snapshot. This store leaves no partial snapshots, so the deletion could only hit a valid one,
-   * and is skipped.
+   * Detects a failed save. After such a failure, Pekko asks the store to delete the snapshot with
+   * that sequence number, in case it was partly written. This store leaves no partial snapshots, so
+   * the deletion could only remove a valid one. It is therefore skipped.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {

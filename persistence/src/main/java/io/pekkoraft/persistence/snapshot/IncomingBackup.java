@@ -18,9 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup whose bytes are fetched part by part. It asks only for the files that no earlier
- * backup has, and links the others. The file gets its final name before it is complete, so the
- * caller must mark the enclosing directory as valid only afterwards. All methods block.
+ * Writes a backup whose bytes are fetched part by part. If the state consists of several files, it
+ * asks only for those that no earlier backup has, and creates hard links to the others. The backup
+ * has its final name from the start, so the caller must not mark the enclosing directory as valid
+ * until the backup is complete. All methods block.
  */
 public final class IncomingBackup implements Closeable {
   public static final int PART_BYTES = 512 << 10;
@@ -71,12 +72,12 @@ public final class IncomingBackup implements Closeable {
     }
   }
 
-  /** Returns null when the backup is complete, verified and durable. */
+  /** Returns the next range to fetch, or null when the backup is complete, verified and durable. */
   public @Nullable Wanted next() {
     return offset < end ? new Wanted(offset, (int) Math.min(PART_BYTES, end - offset)) : null;
   }
 
-  /** Returns the header, once the first part was added. */
+  /** Returns the header, which is available after the first part has been added. */
   public BackupHeader header() {
     return Objects.requireNonNull(header);
   }
@@ -87,7 +88,8 @@ public final class IncomingBackup implements Closeable {
   }
 
   /**
-   * Adds the range that {@link #next} returned. Only the last part of the backup may be shorter.
+   * Adds the bytes of the range that {@link #next} returned. Only the last part of the backup may
+   * be shorter than that range.
    */
   public void add(byte[] part) throws IOException {
     if (part.length == 0) {

@@ -92,11 +92,12 @@ final class IncrementalBackup {
     return new FileListInput(list, storage, damaged -> {}, storage::close);
   }
 
-  /** Deletes the directory of a backup, unless the backup exists. */
+  /** Deletes the directory of a backup, unless the backup's main file still exists. */
   static void deleteOrphanedFiles(Path backup) throws IOException {
     Path directory = directoryOf(backup);
     if (Files.notExists(backup) && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      // Otherwise a power loss could bring the backup back without its files.
+      // Make the deletion of the main file durable first. Otherwise a power loss could bring that
+      // file back without the files that it lists.
       DirectoryStorage.sync(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
       try (DirectoryStream<Path> files =
           Files.newDirectoryStream(directory, ListedFile.PREFIX + "*")) {

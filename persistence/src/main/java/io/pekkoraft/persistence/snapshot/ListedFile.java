@@ -22,7 +22,9 @@ record ListedFile(String name, String hash, SnapshotTrailer chunks) {
 
   static final String PREFIX = "file-";
 
-  /** Reads a stream to its end, and passes the bytes on to {@code copy}. */
+  /**
+   * Creates an entry by reading a stream to its end. The bytes are also written to {@code copy}.
+   */
   static ListedFile of(String name, InputStream in, OutputStream copy) throws IOException {
     MessageDigest digest = SnapshotFiles.sha256();
     IntStream.Builder checksums = IntStream.builder();
@@ -43,7 +45,7 @@ record ListedFile(String name, String hash, SnapshotTrailer chunks) {
     return chunks.contentLength();
   }
 
-  /** Returns the name on disk, which is the same for equal content. */
+  /** Returns the name on disk. Files with equal content have the same name. */
   String storedName() {
     return PREFIX + hash;
   }
@@ -78,7 +80,10 @@ record ListedFile(String name, String hash, SnapshotTrailer chunks) {
     }
   }
 
-  /** Like {@link #isIn}, but a read error means false, because the file can be written again. */
+  /**
+   * Like {@link #isIn}, but returns false after a read error, because the caller can then write the
+   * file again.
+   */
   boolean isReusableIn(Storage storage) {
     try {
       return isIn(storage, storedName());
@@ -87,7 +92,7 @@ record ListedFile(String name, String hash, SnapshotTrailer chunks) {
     }
   }
 
-  /** Reads {@link #length} bytes, and returns whether they are this content. */
+  /** Reads {@link #length} bytes, and returns whether they match this entry's hash. */
   boolean isNextIn(InputStream in) throws IOException {
     MessageDigest digest = SnapshotFiles.sha256();
     copy(in, new DigestOutputStream(OutputStream.nullOutputStream(), digest));

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verified list of files, opened for a restore. The stream contains only the protocol's state
- * (sessions, timers and effects). The files are kept until the stream is closed.
+ * A snapshot that consists of files, verified and opened so that the state can be restored from it.
+ * This stream contains only the protocol's state (sessions, timers and effects), and {@link #files}
+ * returns the state machine's files. Those files are kept until the stream is closed.
  */
 public final class ListedState extends ByteArrayInputStream {
 
@@ -35,7 +36,7 @@ public final class ListedState extends ByteArrayInputStream {
     }
   }
 
-  /** Returns the files in the order in which they were captured. */
+  /** Returns the files in the order in which the state machine listed them for the snapshot. */
   public List<StateFile> files() {
     return range.list().files().stream().<StateFile>map(file -> new Pooled(pool, file)).toList();
   }

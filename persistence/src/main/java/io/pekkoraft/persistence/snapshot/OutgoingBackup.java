@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * Serves the parts that an {@link IncomingBackup} requests. The last part is cached, so that it can
- * be sent again if it was lost. All methods block.
+ * Serves the parts that an {@link IncomingBackup} requests. The most recent part is cached, so that
+ * it can be sent again if it was lost. All methods block.
  */
 public final class OutgoingBackup implements Closeable {
   private final InputStream backup;
@@ -22,7 +22,7 @@ public final class OutgoingBackup implements Closeable {
     this.backup = backup;
   }
 
-  /** Returns fewer bytes than wanted only at the end of the backup. */
+  /** Returns {@code length} bytes from {@code offset} on, or fewer at the end of the backup. */
   public synchronized byte[] read(long offset, int length) throws IOException {
     if (offset < lastOffset) {
       throw new IOException("the bytes from " + offset + " on were sent already");
