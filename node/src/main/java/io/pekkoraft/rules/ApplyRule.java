@@ -15,8 +15,8 @@ public final class ApplyRule {
   private ApplyRule() {}
 
   /**
-   * @param restores true if the state must first be restored from the newest snapshot, because it
-   *     may include all or part of a skipped command
+   * @param restores true if the state must first be restored from the newest snapshot, because a
+   *     skipped command may have changed the current state
    * @param through the last index that may be applied
    * @param awaits the minimum index of a snapshot that must be fetched, because the local snapshot
    *     includes a skipped command; 0 if none is needed
@@ -59,9 +59,9 @@ public final class ApplyRule {
   }
 
   /**
-   * Returns the highest index up to {@code through} at which a batch may end. A batch must not end
-   * between a command that has not been tried yet and the entry that skips it. The two must reach
-   * the state machine together, so that no snapshot is taken between them.
+   * Returns the highest index up to {@code through} at which a batch may end. If the state machine
+   * has not tried a skipped command yet, that command and its skip entry must be in the same batch,
+   * so that no snapshot is taken between them.
    */
   public static long endOfBatch(List<LogEntry> skips, long through, long tried) {
     long end = through;

@@ -19,20 +19,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A replaced voter is demoted to a learner rather than removed. If it returns, it can replace
  * the next lost voter without the help of an operator.
  *
- * <p>A preferred member gets the leadership only by a transfer. Favouring it in elections would
- * delay them whenever that member is down.
+ * <p>A preferred member gets the leadership only by a transfer. If elections favoured that member,
+ * they would take longer whenever it is down.
  */
 @InternalApi
 public final class AutopilotRule {
   /**
-   * Caps the backoff, which doubles each time that a preferred member fails to keep the leadership.
+   * Caps the backoff before a transfer to a preferred member. The backoff doubles each time that
+   * member fails to keep the leadership.
    */
   private static final int MAX_DOUBLINGS = 6;
 
   private AutopilotRule() {}
 
   /**
-   * The leader's observations of another member. The times exclude pauses of the leader.
+   * The leader's observations of another member. The times exclude any period in which the leader's
+   * process was paused.
    *
    * @param silentNanos how long the member has been silent, or 0 if it is responsive
    * @param steadyNanos how long it has been responsive and up to date without interruption, or 0
@@ -83,7 +85,10 @@ public final class AutopilotRule {
     return preferred instanceof HandOver || firstObstacle == null ? preferred : firstObstacle;
   }
 
-  /** Returns whether a joining node becomes a standby, because the group has enough voters. */
+  /**
+   * Returns whether a joining node becomes a standby (a learner that may be promoted later),
+   * because the group has enough voters.
+   */
   public static boolean standsBy(
       AutopilotSettings settings, Configuration members, NodeId newcomer) {
     return settings.replaceAfter() != null
@@ -93,9 +98,9 @@ public final class AutopilotRule {
 
   /**
    * Returns whether a voter that has lost its data is readmitted directly as a voter. If not, it
-   * rejoins like a new member, and becomes a standby if there are enough voters. It keeps its vote
-   * if automatic replacement is off. It also keeps its vote if the group has more voters than
-   * configured, because the group would otherwise shrink.
+   * rejoins like a new member, and becomes a standby if there are enough voters. It stays a voter
+   * if automatic replacement is off. It also stays a voter if the group has more voters than
+   * configured, because the group would otherwise lose a voter for good.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)
@@ -103,8 +108,8 @@ public final class AutopilotRule {
   }
 
   /**
-   * Returns the maximum backoff. A member that keeps the leadership this long has its backoff
-   * reset.
+   * Returns the maximum backoff before another transfer to a preferred member. The backoff is reset
+   * once that member has kept the leadership for this long.
    */
   public static Duration longestWait(AutopilotSettings settings) {
     return waitOf(settings.preferAfter(), MAX_DOUBLINGS);

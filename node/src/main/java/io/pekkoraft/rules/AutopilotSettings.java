@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param replaceAfter how long a voter may be unreachable before a standby replaces it, or null for
  *     never
  * @param removeAfter how long a member may be unreachable before it is removed, or null for never
- * @param voters the target number of voters. The autopilot never removes voters below this number.
- *     If {@code replaceAfter} is set, it also promotes standbys up to this number
- * @param promoteAfter how long a member must have answered without interruption, and with an
- *     up-to-date log, before it is promoted
+ * @param voters the target number of voters. The autopilot never reduces the number of voters below
+ *     this target. If {@code replaceAfter} is set, it also promotes standbys until the target is
+ *     reached
+ * @param promoteAfter how long a member must be continuously responsive and up to date before it is
+ *     promoted
  * @param preferredLeaders the members that should be the leader, the most preferred one first
- * @param preferAfter how long a preferred leader must have answered without interruption, and with
- *     an up-to-date log, before it is given the leadership
+ * @param preferAfter how long a preferred leader must be continuously responsive and up to date
+ *     before it is given the leadership
  * @param demoteExtraVoters whether voters beyond the target number are demoted to standbys. This
  *     applies only if {@code replaceAfter} is set
  */

@@ -26,8 +26,8 @@ public final class CommitRule {
   }
 
   /**
-   * Applies the same rule at a follower that is a majority together with its leader. {@code
-   * FlushNotices} explains why that is safe.
+   * Applies the rule of {@link #decide} at a follower, when that follower and its leader together
+   * form a majority. {@code FlushNotices} explains why that is safe.
    *
    * @param durableMatch the last index of the leader's log that the follower has on disk
    * @return the new commit index, or the current one if it cannot advance

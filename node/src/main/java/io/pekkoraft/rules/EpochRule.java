@@ -7,14 +7,14 @@ import org.apache.pekko.annotation.InternalApi;
  * Decides which epoch a client uses when it finds several epochs of its group. The client must
  * never accept a confirmation from an epoch that it knows to be replaced.
  *
- * <p>A recovery or restore creates an epoch that replaces its predecessors. Their members stop when
- * they learn of it, and any writes that they confirmed meanwhile are lost. So a client only moves
- * forward among the epochs that descend from one <em>formation</em>, which is the creation of a
- * group from scratch.
+ * <p>A recovery or restore creates an epoch that replaces its predecessors. The members of a
+ * replaced epoch stop when they learn of the new one, and any writes that they confirmed in the
+ * meantime are lost. A <em>formation</em> is the creation of a group from scratch. Among the epochs
+ * that descend from one formation, a client therefore moves only to later ones.
  *
- * <p>Formations are unordered, so either of two may be the obsolete one. A client switches
- * formations only if its own has no leader. The journal never switches, because its entities would
- * restart without their events.
+ * <p>Formations have no order, so a client that finds two cannot tell which is obsolete. It
+ * switches to the other formation only if its own has no leader. The journal never switches,
+ * because its entities would restart without their events.
  */
 @InternalApi
 public final class EpochRule {
@@ -41,9 +41,9 @@ public final class EpochRule {
   /**
    * Returns whether the client uses the other epoch from now on.
    *
-   * @param keepsFormation true if the client must not switch to another formation. That applies
-   *     while its current epoch has a leader. For the journal, it applies permanently once a leader
-   *     has been seen
+   * @param keepsFormation true if the client must not switch to another formation. It is true while
+   *     the client's current epoch has a leader. For the journal, it stays true once a leader has
+   *     been seen
    */
   public static boolean follows(Relation other, boolean otherHasLeader, boolean keepsFormation) {
     return switch (other) {

@@ -25,7 +25,7 @@ public final class IdentityRule {
     OTHER_INCARNATION,
     /** Addressed to an earlier run of this node. */
     OTHER_LIFE,
-    /** The sender's data directory is not the one that the configuration admitted. */
+    /** The sender's data directory is not the one that the configuration records for it. */
     SENDER_INCARNATION,
     /** The sender has this node's own id, so a copy of its data directory runs elsewhere. */
     OWN_NAME,
@@ -39,7 +39,8 @@ public final class IdentityRule {
    * @param message the message; a reply must carry the boot id of the process that sent the request
    * @param own a header from this node to itself, with its group, id, incarnation and boot id
    * @param introduced whether the sender claims membership in a configuration that is at least as
-   *     new as this node's. Its requests are then accepted, but its replies are not counted
+   *     new as this node's. If so, its requests are accepted even if this node's configuration does
+   *     not list it. The claim does not make its replies count
    * @param doubted whether two processes are known to use the sender's id
    */
   public static Verdict decide(

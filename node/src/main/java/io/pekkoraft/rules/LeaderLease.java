@@ -12,8 +12,8 @@ public final class LeaderLease {
   private LeaderLease() {}
 
   /**
-   * Returns the stickiness period, shortened because the voter's clock may be fast and the leader's
-   * slow.
+   * Returns the length of the lease. It is the time for which a voter refuses other candidates,
+   * shortened because the voter's clock may be fast and the leader's slow.
    */
   public static long durationNanos(long stickyNanos, double driftBound) {
     return ClockDrift.atLeastNanos(stickyNanos, driftBound);
@@ -21,8 +21,9 @@ public final class LeaderLease {
 
   /**
    * Returns the start of the lease that an acknowledgement proves. That is normally the send time
-   * of the acknowledged message. The lease's length assumes stickiness for the leader's election
-   * timeout, so if the voter promises less, the start is moved back by the difference.
+   * of the acknowledged message. The lease's length assumes that a voter refuses other candidates
+   * for the leader's election timeout. If the voter promises a shorter time, the lease starts
+   * earlier by the difference.
    */
   public static long provenNanos(
       long sentNanos, long promisedNanos, long electionTimeoutNanos, double driftBound) {

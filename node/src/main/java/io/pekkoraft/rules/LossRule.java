@@ -14,8 +14,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Decides whether a member's disk lacks data that the member has acknowledged earlier, as happens
  * with an old copy of the data directory. The disk and the acknowledgement are each described by a
- * term and an index, and the terms are compared first. A shorter log in a later term is no loss,
- * because a later leader may have truncated the acknowledged entries.
+ * term and an index, and the terms are compared first. If the disk has a later term, a shorter log
+ * does not count as a loss, because a later leader may have truncated the acknowledged entries.
  */
 @InternalApi
 public final class LossRule {
@@ -24,8 +24,8 @@ public final class LossRule {
   private LossRule() {}
 
   /**
-   * Returns the term and the last index that this message proves its sender to have on disk, or
-   * {@link LogPosition#ZERO} if it proves nothing.
+   * Returns the term and the last index that the sender must have had on disk to send this message,
+   * or {@link LogPosition#ZERO} if the message proves nothing about the disk.
    */
   public static LogPosition promisedBy(PeerMessage message) {
     long term = message.term();
@@ -52,8 +52,9 @@ public final class LossRule {
   }
 
   /**
-   * Returns the next start number. The high bits count the member's starts. The low bits come from
-   * the boot id, so that two copies of one disk get different numbers.
+   * Returns the number that identifies the member's next start. The high bits count how often the
+   * member has started. The low bits come from the boot id, so that two copies of one disk get
+   * different numbers.
    */
   public static long nextStart(long before, long bootId) {
     return (((before >>> BOOT_ID_BITS) + 1) << BOOT_ID_BITS)
@@ -61,8 +62,8 @@ public final class LossRule {
   }
 
   /**
-   * Returns whether the first start is later than the other. Only the counts are compared, so two
-   * starts from copies of one disk are unordered.
+   * Returns whether {@code start} is later than {@code other}. Only the high bits are compared, so
+   * if two copies of one disk have started equally often, neither start is later.
    */
   public static boolean isLater(long start, long other) {
     return (start >>> BOOT_ID_BITS) > (other >>> BOOT_ID_BITS);

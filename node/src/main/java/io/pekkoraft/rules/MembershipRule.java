@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * final one. Each step waits until the previous one is committed.
  *
  * <p>A new member may have the id of a member that has lost its data directory. The old member is
- * then removed first. If it is still running, the change is refused.
+ * then removed first. If the old member is still running, the change is refused.
  *
  * <p>A repeated request for the same change continues at the step that was reached.
  */
@@ -29,7 +29,7 @@ public final class MembershipRule {
   public enum ReplacedMember {
     /** The member has replied since its replacement was requested. */
     RUNS,
-    /** The member has been silent for too long to be running. */
+    /** The member has been silent for so long that it is assumed to have stopped. */
     GONE,
     NOT_KNOWN_YET
   }
@@ -42,7 +42,10 @@ public final class MembershipRule {
   /** The wanted configuration is committed. */
   public record Changed() implements Verdict {}
 
-  /** The change must wait. If it times out, it is refused for this reason. */
+  /**
+   * The change must wait. If the wait times out, the change is refused with this cause and
+   * explanation.
+   */
   public record Wait(Refusal why, String explanation) implements Verdict {}
 
   /** The change is refused. */
@@ -67,9 +70,9 @@ public final class MembershipRule {
   }
 
   /**
-   * Returns whether the change can no longer be refused, because the log has a step that takes
-   * effect without a further request. Such steps are the joint configuration, the final one, and
-   * the removal of a voter that is being replaced.
+   * Returns whether it is too late to refuse the change, because the log already contains a step
+   * that takes effect without a further request. Such steps are the joint configuration, the final
+   * one, and the removal of a voter that is being replaced.
    */
   public static boolean isBegun(
       Configuration present, Configuration expected, Configuration wanted) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a leader may append a skip entry, which cancels an earlier command on all
  * members.
  *
- * <p>The log holds no results, so skipping a command that a member has applied can change the
- * answers to later commands.
+ * <p>The log does not store the results of commands. So if a member has already applied the skipped
+ * command, it applies the later commands again, and their results can change.
  */
 @InternalApi
 public final class SkipRule {
@@ -27,8 +27,9 @@ public final class SkipRule {
 
   /**
    * Explains why the command cannot be skipped, or returns null if it can. The command must be
-   * committed, still in the log, and not skipped already. A majority that includes the leader must
-   * be able to roll it back locally. The other members then fetch a snapshot.
+   * committed, still in the log, and not skipped already. A majority of the voters, including the
+   * leader, must be able to roll it back from their own disks. The other members then fetch a
+   * snapshot.
    *
    * @param canRollBack tests whether a voter is known to have a state from before the command
    */

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * vote or pre-vote for at least an election timeout, not even to itself. The same applies after a
  * restart, because the member no longer knows its last leader. Leases depend on this rule.
  *
- * <p>A change of term does not end the wait. The most recent leader may itself get a vote, unless a
- * promise to an earlier leader still applies.
+ * <p>This wait is the member's <em>promise</em> to the leader, and a change of term does not end
+ * it. The member may still vote for its most recent leader, unless its promise to an earlier leader
+ * has not expired yet.
  */
 @InternalApi
 public final class StickinessRule {
@@ -35,10 +36,10 @@ public final class StickinessRule {
   }
 
   /**
-   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The leader's
-   * latest message must carry the same transfer id, and the candidate must stand in the very next
-   * term. Without the id, a late {@code TimeoutNow} could elect a new leader during the old one's
-   * lease. Promises from before a restart are never overridden.
+   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The vote request
+   * and the leader's latest message must carry the same transfer id, and the candidate must stand
+   * in the very next term. Without the id, a late {@code TimeoutNow} could elect a new leader
+   * during the old one's lease. Promises from before a restart are never overridden.
    *
    * @param transferId the id in the vote request, or 0 for none
    * @param heardTransferId the id in the most recent leader's latest message, or 0 for none

@@ -18,7 +18,7 @@ public final class TermRule {
   private TermRule() {}
 
   public enum Verdict {
-    /** The terms are equal, which the handler may rely on. */
+    /** The terms are equal. The message's handler may rely on that. */
     CURRENT,
     /** The member adopts the newer term as a follower, and then handles the message. */
     NEWER,
@@ -52,8 +52,8 @@ public final class TermRule {
   }
 
   /**
-   * A pre-vote request and its grant never change a term (thesis 9.6). A refusal can, because it
-   * carries the sender's real term.
+   * A pre-vote request never changes the receiver's term, and neither does a reply that grants it
+   * (thesis 9.6). A reply that refuses it can, because that reply carries the sender's real term.
    */
   private static boolean isUnrelated(PeerMessage message) {
     return message instanceof PreVoteRequest

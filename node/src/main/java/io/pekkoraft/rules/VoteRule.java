@@ -21,7 +21,8 @@ public final class VoteRule {
   }
 
   /**
-   * Decides on a pre-vote. It must be for a future term, in which no vote can have been cast yet.
+   * Decides on a pre-vote. The request must be for a future term, so this member cannot have voted
+   * in that term yet.
    */
   public static VoteVerdict decidePreVote(
       NodeState state, long askedTerm, LogPosition candidateLast) {
@@ -29,8 +30,8 @@ public final class VoteRule {
   }
 
   /**
-   * Returns whether a member may vote for itself. It may not if it knows that it lacks committed
-   * entries.
+   * Returns whether a member may vote for itself. It must not do so if it knows that it lacks
+   * committed entries.
    */
   public static boolean permitsOwn(NodeState state) {
     return decideByLog(state, state.log().last()).granted();
@@ -39,7 +40,7 @@ public final class VoteRule {
   /**
    * The candidate's log must be at least as up to date as the voter's (Raft 5.4.1). It must also
    * reach any entry that the voter knows to be committed, even if the voter lacks that entry. A
-   * candidate without it could win only with the vote of a member that has lost data.
+   * candidate without that entry could win only with the vote of a member that has lost data.
    */
   private static VoteVerdict decideByLog(NodeState state, LogPosition candidateLast) {
     return candidateLast.compareTo(state.log().last()) >= 0

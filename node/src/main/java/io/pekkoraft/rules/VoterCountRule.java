@@ -72,10 +72,10 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the standby that has been stable for longest. A witness is not promoted while any other
-   * kind of standby exists. That holds even if the other standby is not ready yet, because it may
-   * be a former voter that is catching up after losing its disk. A standby is ignored once it has
-   * been silent for {@code after}.
+   * Returns the standby that has been responsive and up to date for longest. A witness is not
+   * promoted while any other kind of standby exists. That holds even if the other standby is not
+   * ready yet, because it may be a former voter that is catching up after losing its disk. A
+   * standby is ignored once it has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,
@@ -93,8 +93,9 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the voter to demote. In order of priority, it chooses one that is silent, that is a
-   * witness, that is not a preferred leader, and that has been stable for the shortest time.
+   * Returns the voter to demote. Silent voters are chosen first, then witnesses, and then voters
+   * that are not preferred leaders. Among equals, the voter that has been responsive and up to date
+   * for the shortest time is chosen.
    */
   private static Optional<Member> toDemote(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {

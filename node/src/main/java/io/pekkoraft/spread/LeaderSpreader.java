@@ -31,16 +31,16 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Makes the transfers that {@link SpreadRule} proposes for this process, one at a time. It sends
- * nothing to other processes itself. There is one for each actor system, and it is safe to use from
- * any thread.
+ * Carries out the leadership transfers that {@link SpreadRule} proposes for this process, one at a
+ * time. It sends nothing to other processes itself. There is one instance for each actor system,
+ * and it is safe to use from any thread.
  */
 public final class LeaderSpreader implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
 
   /**
-   * How long to wait for a transfer's outcome. It matters only if the member stops before it
-   * answers, since transfers end within an election timeout.
+   * How long to wait for a transfer's outcome. A transfer ends within an election timeout, so this
+   * limit matters only if the local member stops before it answers.
    */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -67,7 +67,7 @@ public final class LeaderSpreader implements Extension {
     final Set<SpreadRule.Target> guessed = new HashSet<>();
   }
 
-  /** A transfer that succeeded less than {@code steady-for} ago. */
+  /** A transfer that succeeded within the last {@code steady-for} period. */
   private record Handover(String group, NodeId to, long atNanos) {}
 
   private final ActorSystem<?> system;
@@ -148,15 +148,16 @@ public final class LeaderSpreader implements Extension {
     leaderChangedNanos = now;
     pause(former, settings.steadyFor());
     forgetOldHandovers(now);
-    // A process never passes on a leadership that it has just received, so it must have lost it.
+    // A process never passes on a leadership that it has just received. So if the former leader got
+    // this group recently, it must have lost the leadership unintentionally.
     if (recent.stream().anyMatch(one -> one.group().equals(group) && one.to().equals(former))) {
       backOff(group, former, "did not keep the leadership");
     }
   }
 
   /**
-   * Drops old handovers. A process that has kept every leadership it received gets its failure
-   * count reset.
+   * Drops old handovers. If a process has kept the leadership of every group that it was given, its
+   * failure count is reset.
    */
   private void forgetOldHandovers(long now) {
     while (!recent.isEmpty()

@@ -24,7 +24,10 @@ final class SpreadMember implements NodeObserver {
   private volatile List<NodeId> candidates = List.of();
   private volatile List<NodeId> successors = List.of();
 
-  /** The last known leader. It still counts while its successor is being elected. */
+  /**
+   * The last known leader. It still counts as the group's leader while its successor is being
+   * elected.
+   */
   private volatile @Nullable NodeId leader;
 
   SpreadMember(

@@ -12,18 +12,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which leadership a process hands to which other process. The rule uses only the groups
- * that the process hosts. It therefore needs no coordinator and no messages, but it cannot compare
- * the total loads of two processes. There are two kinds of move:
+ * Decides which group's leadership a process transfers next, and to which other process. The rule
+ * uses only the groups that the process hosts. It therefore needs no coordinator and no messages,
+ * but it cannot compare the total loads of two processes. There are two kinds of move:
  *
  * <ol>
- *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all
- *       groups in the set. A process hands a group to a candidate that leads at least two fewer
- *       groups of the set. Each such move improves the balance, so these moves terminate.
- *   <li>A process can still lead one extra group in each of many sets. If it leads more than its
- *       share, it hands a group to a candidate that leads one fewer in that set. This is a
- *       <i>guess</i>, since the candidate may then have to pass a group on. A guess does not change
- *       the set's balance, and is made only once per set and candidate, so guesses terminate too.
+ *   <li>A group's <i>candidates</i> are the voters that can lead it. Groups with the same
+ *       candidates form a <i>set</i>. Every candidate knows the leaders of all groups in the set. A
+ *       process hands a group to a candidate that leads at least two fewer groups of the set than
+ *       the process itself. Each such move improves the balance, so these moves terminate.
+ *   <li>After those moves, a process can still lead one extra group in each of many sets. If it
+ *       leads more than its fair share in total, it hands a group to a candidate that leads one
+ *       group fewer in that group's set. This is a <i>guess</i>, since the candidate may then have
+ *       to pass a group on. A guess does not change the set's balance, and is made only once per
+ *       set and candidate, so guesses terminate too.
  * </ol>
  */
 final class SpreadRule {
@@ -83,10 +85,10 @@ final class SpreadRule {
   }
 
   /**
-   * Returns a move of one of the set's groups to the target, if the target leads fewer groups than
-   * this process. Only groups that the target could take over count as led by this process. The
-   * target may not know of the remaining groups. If those counted, the target could conclude that
-   * it leads too many, and hand the leadership back.
+   * Proposes moving one group of the set to the target, if the target leads fewer groups than this
+   * process. For this process, the comparison counts only the groups that the target could take
+   * over, because the target may not know of the others. If the others were counted too, the target
+   * could conclude that it leads too many groups, and hand the leadership back.
    */
   private static Optional<Move> move(List<GroupView> set, NodeId to) {
     List<GroupView> movable =
@@ -98,7 +100,10 @@ final class SpreadRule {
         .map(group -> new Move(group.name(), new Target(group.candidates(), to), gap));
   }
 
-  /** Returns this process's fair share of the set, excluding candidates known to be unfit. */
+  /**
+   * Returns this process's fair share of the set's groups. Candidates that are known to be unable
+   * to take over get no share.
+   */
   private static double share(NodeId self, List<GroupView> set) {
     Set<NodeId> fit = new HashSet<>();
     for (GroupView group : set) {

@@ -11,7 +11,8 @@ public record SpreadSettings(
   private static final String BLOCK = "pekko-raft.spread-leaders.";
 
   /**
-   * @throws ConfigException naming the key that is of another type or out of range
+   * @throws ConfigException if a value has the wrong type or is out of range; the message names its
+   *     key
    */
   public static SpreadSettings from(Config config) {
     return new SpreadSettings(

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed number of consecutive log entries. Small entries can be packed into three arrays, which
- * cost the garbage collector less than two objects per entry.
+ * A fixed number of consecutive log entries. A page of small entries can be packed into three
+ * arrays. The garbage collector then has less work, because an unpacked page needs two objects per
+ * entry.
  */
 final class LogPage {
   static final int PLACES = 256;
@@ -35,8 +36,8 @@ final class LogPage {
     private final long[] hashes = new long[PLACES + 1];
 
     /**
-     * @param entries a full page of commands of one term and kind, of which all or none have
-     *     payloads
+     * @param entries a full page of commands with the same term and kind. Either all of them have
+     *     payloads, or none has
      */
     Packed(@Nullable LogEntry[] entries, int payloadBytes) {
       payloads = new byte[payloadBytes];
@@ -161,8 +162,9 @@ final class LogPage {
   }
 
   /**
-   * Packs the entries if the page is full of small commands of one term and kind. A packed page is
-   * unloaded as a whole, so it must have no entry that the protocol reads.
+   * Packs the entries if the page is full of small commands of one term and kind. A packed page
+   * drops all its payloads from memory at once, so it must not contain an entry whose payload the
+   * Raft protocol itself reads.
    */
   void pack() {
     if (packed != null) {

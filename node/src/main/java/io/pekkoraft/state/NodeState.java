@@ -62,8 +62,8 @@ public final class NodeState {
   }
 
   /**
-   * Returns the configurations since the one at {@code earlier}, in order. The last one is in
-   * effect.
+   * Returns the configurations that follow the position {@code earlier}, in order. The list always
+   * ends with the configuration that is in effect.
    */
   public List<Configuration> configurationsSince(LogPosition earlier) {
     return configurations.since(earlier);
@@ -113,9 +113,9 @@ public final class NodeState {
   }
 
   /**
-   * Returns whether a member may stand for election. A voter may, and so may a voter that an
-   * uncommitted configuration has removed. Such a voter may be the only member that has the new
-   * configuration, and may have to lead until it is committed (thesis 4.2.2).
+   * Returns whether a member may stand for election. Every voter may stand, including one that an
+   * uncommitted configuration has removed. The removed voter may be the only member that has the
+   * new configuration, and may have to lead until that configuration is committed (thesis 4.2.2).
    */
   public boolean mayStand(NodeId self, long incarnation) {
     Configuration before =
@@ -161,9 +161,9 @@ public final class NodeState {
   }
 
   /**
-   * Removes the commands up to {@code through} from memory, except for the newest {@code keptBytes}
-   * of the log. They must already be on disk. This is not an event, because the log does not
-   * change.
+   * Removes the commands up to {@code through} from memory, but keeps the last {@code keptBytes}
+   * bytes of the log. The removed commands must already be on disk. This is not an event, because
+   * the log does not change.
    */
   public void unload(long through, long keptBytes) {
     log.unload(through, keptBytes);

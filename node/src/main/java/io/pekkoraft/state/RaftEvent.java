@@ -26,7 +26,7 @@ public sealed interface RaftEvent {
   /** The member has learned that it has lost data which it had acknowledged. */
   record ReadmissionNeeded() implements RaftEvent {}
 
-  /** This member or a peer has restarted, with a new start number. */
+  /** This member or a peer has restarted. The {@link MemberStart} identifies the new run. */
   record StartKnown(MemberStart start) implements RaftEvent {}
 
   /** Entries were appended at the end of the log. */

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of the log that is retained in memory, which is the entries after {@link #base()}. It
- * consists of pages, so that both ends can move without copying, and old pages are packed. The
- * oldest entries may be {@linkplain LogEntry#unloaded unloaded}, which means that their commands
- * are only on disk.
+ * The part of the log that is retained in memory: the entries after {@link #base()}. It consists of
+ * pages, so that entries can be added or dropped at its ends without copying. Old pages are packed
+ * into a few arrays. The oldest entries may be {@linkplain LogEntry#unloaded unloaded}, which means
+ * that their commands are only on disk.
  *
  * <p>The class is not thread-safe. Only {@link NodeState} changes it.
  */
@@ -25,7 +25,10 @@ public final class RaftLog {
    */
   private static final int LOOSE_PAGES = 8;
 
-  /** The pages, starting with that of the first retained entry. Empty if no entry is retained. */
+  /**
+   * The pages, starting with the one that holds the first retained entry. Empty if no entry is
+   * retained.
+   */
   private final List<LogPage> pages = new ArrayList<>();
 
   private long lastIndex;
@@ -89,7 +92,8 @@ public final class RaftLog {
   }
 
   /**
-   * Returns true if the term at this index is known, because it is the base or a retained entry.
+   * Returns whether the term at this index is known. That is the case for the base and for every
+   * retained entry.
    */
   public boolean reaches(long index) {
     return index >= base.index() && index <= lastIndex();
@@ -110,8 +114,7 @@ public final class RaftLog {
   }
 
   /**
-   * Returns the heap that the entries after {@code after}, up to and including {@code through},
-   * occupy.
+   * Returns the heap usage of the entries after {@code after}, up to and including {@code through}.
    */
   public long heapBytes(long after, long through) {
     long unloaded = Math.max(0, Math.min(through, unloadedIndex) - after);
@@ -270,8 +273,8 @@ public final class RaftLog {
   }
 
   /**
-   * Drops the entries up to {@code index}, which becomes the base. There may be a hundred thousand,
-   * so the work per entry must be small.
+   * Drops the entries up to {@code index}, which becomes the base. One call may drop a hundred
+   * thousand entries, so the work per entry must be small.
    */
   void dropTo(long index) {
     if (index < firstIndex() || lastIndex < firstIndex()) {

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reply of {@link Structures} to a {@link Command} or a {@link Query}.
  *
- * @param numbers depends on the request. An update returns one number per change: the new value of
- *     a counter, or 1 if the key existed. A lock returns the token, the session and the number of
- *     waiters. A page of entries or events returns 1 if more follow, and then the last revision
- *     covered
+ * @param numbers depends on the request. For an update, there is one number per change: the new
+ *     value if the change adds to a counter, and otherwise 1 if the key existed and 0 if not. For a
+ *     lock, the numbers are the fencing token, the session and the number of waiters. For a page of
+ *     entries or events, the first number is 1 if more pages follow, and the second is the last
+ *     revision that the page covers
  * @param items depends on the request: the entries read, the entries that a failed update tested,
  *     the events, or the holders of a lock
  * @param reason the human-readable reason for a rejection
@@ -22,11 +23,11 @@ public record Answer(Status status, List<Long> numbers, List<Item> items, String
     DONE,
     /** A condition failed, and nothing was changed. */
     NOT_MET,
-    /** A permit is held. */
+    /** The requester holds a permit of the lock or semaphore. */
     HELD,
-    /** In the queue for a permit. */
+    /** The requester waits in the queue for a permit. */
     QUEUED,
-    /** Neither held nor in the queue. */
+    /** The requester holds no permit and is not in the queue. */
     FREE,
     /** Events after the requested revision have been discarded. */
     FORGOTTEN,
@@ -35,11 +36,12 @@ public record Answer(Status status, List<Long> numbers, List<Item> items, String
   }
 
   /**
-   * A key at a revision, or the owner of a permit with its token.
+   * A key with its value and revision. For the holder of a lock, {@code key} is the owner and
+   * {@code revision} is the fencing token.
    *
    * @param value null if the key is absent
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   public record Item(String key, byte @Nullable [] value, long revision) {}
 
   static Answer refused(String reason) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wakes the watches and lock waiters of one {@link RaftStructures}, and runs their reads. If the
- * process has a member, its state machine signals changes. Otherwise the feed polls the leader,
- * because any other member may be partitioned from the group.
+ * process runs a member, that member's state machine signals changes. Otherwise the feed polls the
+ * leader. It does not poll a follower, because a follower may be cut off from the group.
  */
 final class ChangeFeed {
   /** The polling interval of a process without a member. */
@@ -31,10 +31,13 @@ final class ChangeFeed {
   private final WatchReader.Origin origin;
   private boolean isPolling;
 
-  /** The epoch of {@link Changes#index} after the last poll. */
+  /** The epoch to which {@link Changes#index} belonged at the last poll. */
   private volatile long polledEpoch;
 
-  /** The read loops of waiting requests and of registered keys. */
+  /**
+   * The read loops of the requests that wait for a lock or key, and of the ephemeral keys that this
+   * process holds.
+   */
   private final Set<ReadLoop> readLoops = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasPollFailed;
@@ -79,14 +82,14 @@ final class ChangeFeed {
   /**
    * Reads a state that includes the last known change and the entry at {@code notBefore}.
    *
-   * @return the outcome. A failure is delayed to pace retries, and is never delivered if the actor
-   *     system has terminated
+   * @return the outcome. A failure is delivered after a pause, so that the caller does not retry at
+   *     once. It is never delivered if the actor system has terminated
    */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
     ReadConsistency consistency =
         origin.isHere()
             ? ReadConsistency.notBefore(Math.max(notBefore, changes.index()))
-            : ReadConsistency.lease(); // needs no index, which might be of an earlier epoch
+            : ReadConsistency.lease(); // the known index might be from an earlier epoch
     return structures
         .ask(query, consistency, READ_TIMEOUT)
         .thenCompose(
@@ -105,10 +108,10 @@ final class ChangeFeed {
   }
 
   /**
-   * Ends the session if the member has stopped applying entries. Called after each committed
-   * keep-alive. A follower with a failed or blocked state machine still forwards keep-alives.
-   * Without this check, the session would survive although its waiters and key holders see no more
-   * changes. The member is probed only if it lags or a poll has failed.
+   * Ends the session if the member that serves this process has stopped applying entries. Called
+   * after each committed keep-alive. A follower with a failed or blocked state machine still
+   * forwards keep-alives. Without this check, the session would survive although its waiters and
+   * key holders see no more changes. The member is probed only if it lags or a poll has failed.
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
@@ -117,7 +120,7 @@ final class ChangeFeed {
     if (!isBehind || readLoops.isEmpty()) {
       return;
     }
-    // Wait for at least the time to live. A longer outage would end the session anyway.
+    // Wait for at least the session's time to live. A longer outage would end the session anyway.
     Duration patience = Collections.max(List.of(READ_TIMEOUT, structures.timeToLive()));
     var unused =
         structures

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches and lock waiters of this process, by the keys that they wait for. A change only wakes
- * them, and they read the state themselves, so they never hold up the state machine. Thread-safe.
+ * Registers the watches and lock waiters of this process, each with the prefix of the keys that it
+ * waits for. A change only wakes them. They then read the state themselves, so they never hold up
+ * the state machine. Thread-safe.
  */
 @InternalApi
 public final class Changes {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The holders of each lock or semaphore, and the waiters in the order of their arrival. A lock has
- * one permit and a semaphore several; a leader latch is a lock. A name without holders or waiters
- * takes no memory.
+ * one permit and a semaphore several; a leader latch is a lock. A <em>claim</em> is the record of
+ * one holder or waiter. A lock without claims takes no memory.
  */
 final class Claims {
   /** The heap overhead of a claim, including that of its lock. */
@@ -39,7 +39,7 @@ final class Claims {
   /**
    * @param token the fencing token, or 0 while the claim is queued
    * @param timeToLiveNanos the time to live, counted from the grant
-   * @param endNanos the log time at which the grant or the wait expires
+   * @param endNanos when the grant or the wait expires, on the clock of the replicated log
    */
   record Claim(long token, long timeToLiveNanos, long endNanos, long proposedMicros) {}
 

@@ -48,7 +48,7 @@ public sealed interface Command {
   }
 
   /** A precondition of an {@link Update}. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   record Condition(String key, Test test, long revision, byte[] value) {
     public enum Test {
       /** The key has the given revision. Revision 0 means that the key is absent. */
@@ -66,7 +66,7 @@ public sealed interface Command {
    * @param timeToLiveNanos the time to live, for {@code PUT} and {@code RENEW}; 0 for no expiry
    * @param ofSession for {@code PUT}, whether the key is removed when the sender's session ends
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   record Change(
       Kind kind, String key, byte[] value, long delta, long timeToLiveNanos, boolean ofSession) {
     public enum Kind {

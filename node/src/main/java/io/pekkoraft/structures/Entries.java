@@ -30,9 +30,9 @@ final class Entries {
 
   /**
    * @param session the session that owns the key, or 0
-   * @param endNanos the log time at which the key expires
+   * @param endNanos when the key expires, on the clock of the replicated log
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   record Entry(byte[] value, long revision, long session, long endNanos) {}
 
   final CapturableMap<String, Entry> entries = new CapturableMap<>(Entries::heapBytes);
@@ -232,8 +232,8 @@ final class Entries {
   }
 
   /**
-   * Returns the stored array if its content is equal, so that a restore does not keep two copies in
-   * the heap.
+   * Returns the key's stored array if it equals {@code value}, and otherwise {@code value}. Sharing
+   * the array keeps the restore of a snapshot from holding two copies in the heap.
    */
   byte[] shared(String key, byte[] value) {
     Entry present = entries.get(key);
@@ -243,7 +243,8 @@ final class Entries {
   // --- history of changes
 
   /**
-   * Marks the history of all maps as incomplete. Snapshots do not record which maps lost events.
+   * Marks the history as incomplete up to this revision. The mark applies to all maps, because
+   * snapshots do not record which maps lost events.
    */
   void forgetUpTo(long revision) {
     forgotten = revision;

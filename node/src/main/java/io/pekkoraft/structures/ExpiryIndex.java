@@ -8,14 +8,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Indexes keys or claims by expiry time and by session. The iteration order is the same on all
- * members.
+ * Indexes keys, or claims on locks, by expiry time and by session. Times are <em>log times</em>,
+ * which come from the replicated log and not from a local clock. The iteration order is the same on
+ * all members.
  */
 final class ExpiryIndex<T extends Comparable<T>> {
   /** A log time that is never reached. */
   static final long NEVER = Long.MAX_VALUE;
 
-  /** The latest log time that can be written: 146 years. */
+  /** The latest log time that a snapshot can store, which is about 146 years. */
   private static final long LATEST = Limits.COUNTER_LIMIT - 1;
 
   private final NavigableMap<Long, NavigableSet<T>> byTime = new TreeMap<>();

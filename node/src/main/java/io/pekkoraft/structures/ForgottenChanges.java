@@ -9,17 +9,18 @@ import java.util.Map;
  * watch ends when changes that it needs were dropped. All maps share one history, so without this
  * record a burst of writes to one map would end the watches of all others.
  *
- * <p>Only queries use this, and snapshots do not contain it. A member that has restored a snapshot
- * assumes that every map had changes among the dropped ones.
+ * <p>Only queries use this record, and snapshots do not contain it. A member that has restored a
+ * snapshot therefore assumes that the dropped changes affected every map.
  */
 final class ForgottenChanges {
   static final int MOST_MAPS = 10_000;
 
-  /** Oldest revision first. */
+  /** The revision of each map's last dropped change, oldest revision first. */
   private final Map<String, Long> byMap = new LinkedHashMap<>();
 
   /**
-   * The revision of the last dropped change that is assumed for maps missing from {@link #byMap}.
+   * A map that is missing from {@link #byMap} is assumed to have lost its changes up to this
+   * revision.
    */
   private long ofOtherMaps;
 
@@ -49,7 +50,10 @@ final class ForgottenChanges {
     return !map.isEmpty() && revision >= byMap.getOrDefault(map, ofOtherMaps);
   }
 
-  /** The map's name with its slash; empty if there is no slash. */
+  /**
+   * Returns the start of the key up to and including the first slash, which names the key's map.
+   * Returns an empty string if there is no slash.
+   */
   private static String mapOf(String key) {
     return key.substring(0, key.indexOf('/') + 1);
   }

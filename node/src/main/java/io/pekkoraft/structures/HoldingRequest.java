@@ -32,8 +32,8 @@ final class HoldingRequest {
 
   /**
    * @param atDeadline supplies the outcome if the request times out
-   * @return the caller's stage. It must not be copied, because a copy would not pass a cancellation
-   *     on
+   * @return the caller's stage. It must not be copied, because cancelling the copy would not cancel
+   *     the request
    */
   CompletionStage<TypedOutcome<RaftHolding>> begin(Duration timeout, Supplier<Outcome> atDeadline) {
     return begin(timeout, atDeadline, result -> result);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The locks and keys that one {@link RaftStructures} holds, and its pending requests for more.
  * Thread-safe.
  *
- * <p>Each holding is registered here before the application receives it. So once {@link #close} has
- * ended all requests, no holding of the application can be missing.
+ * <p>Each {@link RaftHolding} is registered here before the application receives it. So once {@link
+ * #close} has ended all requests, this object knows every holding that the application has.
  */
 final class Holdings {
   private final Set<HoldingRequest> requests = new LinkedHashSet<>();
@@ -20,7 +20,10 @@ final class Holdings {
   private @Nullable Outcome closed;
   private boolean wasUsed;
 
-  /** Keeps a request until it ends, or refuses it at once after {@link #close}. */
+  /**
+   * Keeps a request until it ends. If {@link #close} has been called, the request is refused at
+   * once.
+   */
   void admit(HoldingRequest request) {
     Outcome refusal;
     synchronized (this) {

@@ -40,8 +40,8 @@ public final class Layout {
   private static final byte ANSWER = 17;
 
   /**
-   * The limit for a time of day in microseconds. It lies beyond the year 2100, and is still exact
-   * as a JSON number.
+   * The upper limit for a wall-clock time, in microseconds since 1970. It lies beyond the year
+   * 2100, and is still exact as a JSON number.
    */
   private static final long MICROS_LIMIT = 1L << 52;
 
@@ -92,8 +92,8 @@ public final class Layout {
   }
 
   /**
-   * Decodes a command. A command that needs newer rules is rejected with the same message as in
-   * older releases.
+   * Decodes a command. If the command needs a newer version of the state machine than {@code rules}
+   * stands for, it is rejected with the same message that older releases give.
    */
   static Command command(byte[] bytes, Rules rules) {
     return read("command", bytes, input -> readCommand(input, rules));

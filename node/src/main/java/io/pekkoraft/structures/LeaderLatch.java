@@ -151,8 +151,8 @@ public final class LeaderLatch implements AutoCloseable {
   /**
    * Asks who the leader is.
    *
-   * @return a list with the address of the leader's actor system and a number, or an empty list if
-   *     there is no leader
+   * @return a list with one string that identifies the leader, or an empty list if there is no
+   *     leader. The string consists of the address of the leader's actor system and a number
    */
   public CompletionStage<TypedOutcome<List<String>>> leader() {
     return lock.owners();

@@ -67,8 +67,8 @@ final class LockedWork<T> {
   }
 
   /**
-   * Replaces an indeterminate outcome of the acquisition with a definite failure. The lock may have
-   * been granted, but the work has certainly not run.
+   * If the outcome of acquiring the lock is indeterminate, replaces it with a definite failure. The
+   * lock may have been granted, but the work has certainly not run.
    */
   private Outcome notStarted(Outcome why) {
     if (!(why instanceof Outcome.Indeterminate unknown)) {
@@ -101,7 +101,8 @@ final class LockedWork<T> {
         failure == null
             ? () -> result.complete(outcome)
             : () -> result.completeExceptionally(failure);
-    // A longer wait would only delay the result, since the release continues in the background.
+    // Limit the wait for the release. The release continues in the background, so a longer wait
+    // would only delay the result.
     Duration wait = Collections.min(List.of(timeout, structures.timeToLive()));
     var unused = granted.answer().release(wait).thenRunAsync(tell, structures.callbacks());
     workEnded.complete(Done.done());

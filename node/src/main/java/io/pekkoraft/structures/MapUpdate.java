@@ -38,8 +38,8 @@ public final class MapUpdate<V> {
   }
 
   /**
-   * Whether the listing of the entries begins with this update. Discard any earlier copy: after a
-   * restart of the stream, it may have keys that were removed in the meantime.
+   * Whether this update is the first page of the existing entries. If so, discard any copy that was
+   * built before the stream restarted, because it may contain keys that have been removed since.
    */
   public boolean isFirst() {
     return isFirst;
@@ -67,9 +67,9 @@ public final class MapUpdate<V> {
   }
 
   /**
-   * Brings a copy up to date by putting and removing keys. The first update also removes all keys
-   * that it does not list, but does not clear the copy. If all entries fit into that update,
-   * concurrent readers of the copy therefore keep seeing the existing keys when the stream
+   * Brings a copy up to date by putting and removing keys. The {@linkplain #isFirst first} update
+   * does not clear the copy, but removes only the keys that it does not list. So if all entries fit
+   * into that update, concurrent readers of the copy keep seeing the existing keys when the stream
    * restarts.
    */
   public void applyTo(Map<String, ? super V> copy) {

@@ -22,7 +22,7 @@ public record Query(Kind kind, String text, String after, long number) {
     EVENTS,
     /** The holders of a lock, and the status of one owner. */
     LOCK,
-    /** The last entry of the log that changed anything. */
+    /** The index of the last log entry that changed a key or a lock. */
     CHANGED
   }
 }

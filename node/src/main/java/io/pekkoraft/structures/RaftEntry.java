@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the key, without the name of the map
  * @param value null if the key is absent
- * @param revision the position in the group's log of the key's last change. It is 0 for an absent
- *     key, except in a watch, where it is the position of the removal
+ * @param revision the index of the log entry that last changed the key. It is 0 for an absent key,
+ *     except in a watch, where it is the index of the entry that removed the key
  */
 @StableApi
 @DoNotInherit

@@ -11,10 +11,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * One grant of a lock, of a semaphore's permit or of a registered key. This process holds it until
- * it releases it, or until its session ends, for example because the process cannot reach the
- * group. A registered key is also lost when anybody changes or removes it. This class is
- * thread-safe.
+ * One grant of a lock, a semaphore's permit or a {@linkplain RaftMap#register registered key}. This
+ * process holds the grant until it calls {@link #release()} or its session ends. The session ends,
+ * for example, when the process cannot reach the group. A registered key is also lost when any
+ * client changes or removes it. This class is thread-safe.
  *
  * <pre>{@code
  * holding.lost().thenRun(job::stopAndWait);
@@ -35,10 +35,16 @@ public final class RaftHolding {
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
   private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
-  /** Unlike {@link #givenBack}, also completed by a release that follows the loss. */
+  /**
+   * Completed by any release. In contrast, {@link #givenBack} is completed only if the grant is
+   * released before it is lost.
+   */
   private final CompletableFuture<Done> releaseCalled = new CompletableFuture<>();
 
-  /** The end of the work of {@link RaftLock#withLock}; complete if there is none. */
+  /**
+   * Completes when the work passed to {@link RaftLock#withLock} ends. It is already complete if
+   * there is no such work.
+   */
   private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(Done.done());
 
   /** Completes when all application code that uses the grant or handles its loss has returned. */
@@ -104,8 +110,8 @@ public final class RaftHolding {
   /**
    * Declares the grant lost, and releases it once the holder has stopped.
    *
-   * @param patience completes when the time for work under {@code withLock} to finish is over
-   * @param grace completes when the time for the holder to release the grant itself is over
+   * @param patience completes when work that runs in {@code withLock} has had enough time to finish
+   * @param grace completes when the holder has had enough time to release the grant itself
    * @return a future that completes when the holder has stopped
    */
   CompletableFuture<?> revoke(CompletableFuture<?> patience, CompletableFuture<?> grace) {
@@ -132,8 +138,8 @@ public final class RaftHolding {
   /**
    * Returns the fencing token, a number that is greater than the token of every earlier holder.
    * Send it with each write to the resource that the lock protects, and let the resource refuse a
-   * token that is smaller than one it has seen. This stops a process that was paused after it
-   * checked {@link #isHeld} and has lost the lock since.
+   * token that is smaller than one it has seen. That protects the resource from a process that
+   * checked {@link #isHeld}, was then paused, and lost the lock during the pause.
    *
    * <p>The token of a registered key is its revision, which can be smaller after the group was
    * recovered, restored or formed again. To fence a resource, use the token of a lock or latch.
@@ -152,13 +158,13 @@ public final class RaftHolding {
 
   /**
    * Returns a stage that completes when the grant ends in any other way than by {@link #release()}.
-   * Unless this process is paused, that happens before the group gives the grant to anybody else.
-   * The exception is a registered key that somebody changes or removes: its holder learns of that
+   * Unless this process is paused, that happens before the group gives the grant to another holder.
+   * The exception is a registered key that a client changes or removes: its holder learns of that
    * shortly afterwards. A callback that blocks or throws does not delay other holders.
    *
    * <p>An orderly shutdown completes this stage, and waits for half a second for your {@link
-   * #release()}. Then it frees the grant as soon as this stage's callbacks have returned. So if the
-   * work takes longer to stop, a callback should wait for it.
+   * #release()}. Then it frees the grant as soon as this stage's callbacks have returned. So if
+   * your work needs more than half a second to stop, a callback should wait until it has stopped.
    */
   public CompletionStage<Done> lost() {
     CompletableFuture<Done> told = new CompletableFuture<>();
@@ -174,9 +180,9 @@ public final class RaftHolding {
   }
 
   /**
-   * Releases the grant. {@link #isHeld} is false from this call on. If the outcome is not answered,
-   * the release is repeated in the background until the group has received it, so you need not
-   * retry. A repeated or late release never frees a later grant.
+   * Releases the grant. {@link #isHeld} is false from this call on. If the outcome is {@code
+   * Unanswered}, the release is repeated in the background until the group has received it, so you
+   * need not retry. A repeated or late release never frees a later grant.
    */
   public CompletionStage<TypedOutcome<Done>> release() {
     return release(structures.defaultTimeout());
@@ -192,7 +198,7 @@ public final class RaftHolding {
             .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
-                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // the grant ended with it
+                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // that freed the grant too
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {

@@ -28,10 +28,10 @@ import org.apache.pekko.annotation.DoNotInherit;
  * is not reentrant, and does not belong to a thread: a second request of the same process waits
  * like any other. This class is thread-safe.
  *
- * <p>To stop waiting early, call {@code cancel} or {@code orTimeout} on {@code
- * toCompletableFuture()} of the very stage that a method returned. The request then leaves the
- * queue, and if the lock was granted in the meantime, it is released. A stage that you derived from
- * the returned one does not pass a cancellation on.
+ * <p>To stop waiting early, take the stage that the method returned, and call {@code cancel} or
+ * {@code orTimeout} on its {@code toCompletableFuture()}. The request then leaves the queue, and if
+ * the lock was granted in the meantime, it is released. Cancelling a stage that you derived from
+ * the returned one does not stop the wait.
  */
 @StableApi
 @DoNotInherit
@@ -69,19 +69,19 @@ public final class RaftLock {
    *
    * <ul>
    *   <li>It is answered with the result of the work, if the lock was held from start to end. The
-   *       answer is null if that result is, as with a {@code CompletionStage<Void>}.
-   *   <li>It is {@code Indeterminate}, so that {@link TypedOutcome#mayBeDone} is true, if the work
-   *       has run but the lock was lost, or released by the work, before the end. Another holder
-   *       may have worked at the same time.
+   *       answer is null if the work's result is null, as with a {@code CompletionStage<Void>}.
+   *   <li>It is {@code Indeterminate}, and {@link TypedOutcome#mayBeDone} is true, if the lock was
+   *       lost while the work ran, or the work released the lock early. Another holder may have
+   *       worked at the same time.
    *   <li>It is unanswered for another reason, and {@code mayBeDone} is false, if the work was not
    *       started. The reason is {@code TimedOut} if others held the lock for the whole timeout.
    *   <li>It fails with the exception of the work, if the work throws or its stage fails. The lock
    *       is released in this case too.
    * </ul>
    *
-   * <p>Nothing interrupts the work, so long work should stop by itself at {@link RaftHolding#lost}.
-   * Cancelling the returned stage ends the wait for the lock. Once the work has started, the lock
-   * is kept until the work ends.
+   * <p>Nothing interrupts the work, so long-running work should stop by itself when {@link
+   * RaftHolding#lost} completes. Cancelling the returned stage ends the wait for the lock. Once the
+   * work has started, the lock is kept until the work ends.
    *
    * @param work is called at most once, on a thread that may block
    */
@@ -91,15 +91,15 @@ public final class RaftLock {
   }
 
   /**
-   * Waits for the lock, for at most the timeout. The caller must {@linkplain RaftHolding#release()
-   * release} it; {@link #withLock} does that for you.
+   * Waits until the lock is granted or the timeout expires. The caller must {@linkplain
+   * RaftHolding#release() release} the lock; {@link #withLock} does that for you.
    *
    * <p>An orderly shutdown frees the lock when the callbacks of this stage and of {@link
    * RaftHolding#lost} have returned. The shutdown does not wait for work on other threads. Stop
    * such work in a callback of {@code lost}, or use {@code withLock}.
    *
-   * @return the holding. If the outcome is not answered, the caller does not hold the lock, and a
-   *     grant that arrives later is released automatically
+   * @return the holding. If the outcome is {@code Unanswered}, the caller does not hold the lock,
+   *     and a grant that arrives later is released automatically
    */
   public CompletionStage<TypedOutcome<RaftHolding>> acquire() {
     return acquire(defaultTimeout);
@@ -143,8 +143,9 @@ public final class RaftLock {
   }
 
   /**
-   * Lists the current holders, at most 1,000. Each is named by the address of its actor system and
-   * a number, or by its {@code owner} if it took the lock over HTTP.
+   * Lists the current holders, at most 1,000. A holder's name consists of the address of its actor
+   * system and a number. A holder that acquired the lock through the HTTP API is named by the
+   * {@code owner} in its request.
    */
   public CompletionStage<TypedOutcome<List<String>>> owners() {
     return owners(defaultTimeout);
@@ -219,7 +220,8 @@ public final class RaftLock {
       TypedOutcome<Answer> answered = structures.result(proposal.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
-        // Release only if the lock may have been granted: releases pile up during an outage.
+        // Release only if the lock may have been granted. Otherwise needless releases would pile up
+        // during an outage.
         if (proposal.outcome() instanceof Outcome.Indeterminate) {
           giveBackIfRefused(proposal.lease());
           // Release again later, because the first release may overtake the acquisition.

@@ -73,7 +73,7 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Reads a key. The read is linearizable: it sees every change that was confirmed to anybody
+   * Reads a key. The read is linearizable: it sees every change that was confirmed to any client
    * before this call.
    *
    * @return the entry, whose value is null if the key is absent
@@ -107,7 +107,7 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Stores a value. It replaces any earlier value of the key, and any time to live.
+   * Stores a value. It replaces any earlier value of the key, and removes any time to live.
    *
    * @return the new entry
    */
@@ -120,8 +120,8 @@ public final class RaftMap<V> {
 
   /**
    * Stores a value that the group removes after a time, unless the key is put again or {@linkplain
-   * Step#renew renewed} before. The key is never removed early, but it can stay longer, for example
-   * while the group has no leader.
+   * Step#renew renewed} within that time. The key is never removed early, but it can stay longer,
+   * for example while the group has no leader.
    *
    * @param timeToLive if it is not positive, the request is {@code Rejected}
    * @return the new entry
@@ -161,9 +161,9 @@ public final class RaftMap<V> {
    *
    * @param timeout how long to wait for the answer. It is not a time to live
    * @return whether the key was present before
-   * @deprecated The answer {@code false} looks like a failure, and the timeout like a time to live.
-   *     Use {@link #put(String, Object)}, after {@link #withTimeout} if you need another timeout,
-   *     or {@link #putExpiring}.
+   * @deprecated The answer {@code false} looks like a failure, and the timeout looks like a time to
+   *     live. Use {@link #put(String, Object)} or {@link #putExpiring}. If you need another
+   *     timeout, call {@link #withTimeout} first.
    */
   @Deprecated
   public CompletionStage<TypedOutcome<Boolean>> put(String key, V value, Duration timeout) {
@@ -190,10 +190,10 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Replaces a value atomically with a function of it, like {@link java.util.Map#compute}. The
-   * function runs in this process. If somebody changes the key before the result is stored, the
-   * function is called again with the newer value, until the timeout is over. The new value has no
-   * time to live.
+   * Atomically replaces a value with the result of applying a function to it, like {@link
+   * java.util.Map#compute}. The function runs in this process. If another request changes the key
+   * before the result is stored, the function is called again with the newer value. That repeats
+   * until the result is stored or the timeout expires. The new value has no time to live.
    *
    * @param change is given null if the key is absent, and returns null to remove the key. It may be
    *     called several times, on any thread. If it throws, nothing is changed and the stage fails
@@ -236,17 +236,17 @@ public final class RaftMap<V> {
   /**
    * Stores a value that lasts as long as the session of this process, like an ephemeral node in
    * ZooKeeper. The key is removed when this process closes its {@link RaftStructures}, or when the
-   * group has not heard from it for the session's time to live. Services use this to announce
-   * themselves.
+   * group has not heard from the process for the session's time to live. Services use this to
+   * announce themselves.
    *
    * <p>If another process has registered the key, this call waits until that process has released
    * or lost it, and is {@code Rejected} if the timeout ends first. The key of a crashed process
    * lasts for its session's time to live, so a restarted process needs a longer timeout than that.
-   * Any other value of the key is replaced. The wait can be cancelled like that for a {@link
-   * RaftLock}.
+   * If the key exists but no other process has registered it, its value is replaced without
+   * waiting. You can cancel the wait in the same way as the wait for a {@link RaftLock}.
    *
-   * @return the holding, whose release removes the key. It is also {@linkplain RaftHolding#lost
-   *     lost} when anybody changes or removes the key
+   * @return the holding, whose release removes the key. The holding is {@linkplain RaftHolding#lost
+   *     lost} when the session ends, and also when any client changes or removes the key
    */
   public CompletionStage<TypedOutcome<RaftHolding>> register(String key, V value) {
     return register(key, value, defaultTimeout);
@@ -301,7 +301,10 @@ public final class RaftMap<V> {
     return entries(query, timeout, structures.deadlineNanos(timeout));
   }
 
-  /** Reads again if the epoch changes meanwhile, since the answer could then belong to either. */
+  /**
+   * Reads again if the epoch changes during the read, since the answer could then belong to either
+   * epoch.
+   */
   private CompletionStage<TypedOutcome<Entries<V>>> entries(
       Query query, Duration timeout, long deadlineNanos) {
     long before = structures.epoch();
@@ -356,17 +359,17 @@ public final class RaftMap<V> {
      *
      * @param changes the changed entries. A removed key has the value null
      * @param revision the last revision that these changes cover. To resume later, store this
-     *     number once all changes are handled, and not the revision of a single entry
-     * @return a stage that completes when the changes are handled. No method is called until then.
-     *     If the stage fails, the watch ends
+     *     number once all changes are handled. Do not store the revision of a single entry
+     * @return a stage that completes when the changes are handled. No method of the watcher is
+     *     called until then. If the stage fails, the watch ends
      */
     CompletionStage<?> changed(List<RaftEntry<V>> changes, long revision);
 
     /**
      * The watch has ended because the next changes are no longer available. The group keeps only
      * its last 10,000 changes (or 16 MiB), so this happens to a watcher that falls too far behind.
-     * It also happens when the group was recovered, restored or formed again. Read the entries, and
-     * watch from their revision.
+     * It also happens when the group was recovered, restored or formed again. To continue, read the
+     * entries again, and start a new watch from their revision.
      */
     void forgotten();
 
@@ -374,9 +377,10 @@ public final class RaftMap<V> {
      * The watch has ended without losing a change. It can be {@linkplain WatchFailure#resume
      * resumed}, or started again in another process. The failure has been logged.
      *
-     * <p>By default the watch is resumed while the group is only unavailable, and {@link
-     * #forgotten} is called if the member is gone or a value cannot be decoded. Nothing is done if
-     * the watcher itself has failed, or if the structures or their client were closed.
+     * <p>The default implementation resumes the watch if the group is merely unavailable. It calls
+     * {@link #forgotten} if the member that served the watch is gone or a value cannot be decoded.
+     * It does nothing if the watcher itself has failed, or if the structures or their client were
+     * closed.
      */
     default void failed(WatchFailure failure) {
       switch (failure.reason()) {
@@ -394,9 +398,9 @@ public final class RaftMap<V> {
    * <p>The revision is assumed to belong to the current epoch. For a revision that was stored or
    * comes from another process, use {@link #watch(String, long, long, Watcher)}.
    *
-   * @param keyPrefix empty for all
+   * @param keyPrefix empty for all keys
    * @param after the revision after which to begin, usually {@link Entries#revision}
-   * @return an action that cancels the watch. The watcher is not told of that
+   * @return an action that cancels the watch. The watcher is not notified of the cancellation
    * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
    */
   public Runnable watch(String keyPrefix, long after, Watcher<V> watcher) {
@@ -404,20 +408,20 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Watches from a revision of a given epoch. If the group is in another epoch, the watcher is told
-   * {@link Watcher#forgotten}.
+   * Watches from a revision of a given epoch. If the group is in another epoch, {@link
+   * Watcher#forgotten} is called.
    *
-   * @param epoch from {@link Entries#epoch} or {@link WatchFailure#epoch}; 0 accepts any
+   * @param epoch from {@link Entries#epoch} or {@link WatchFailure#epoch}; 0 accepts any epoch
    */
   public Runnable watch(String keyPrefix, long epoch, long after, Watcher<V> watcher) {
     return new Watch<>(structures, prefix + keyPrefix, epoch, after, this::entry, watcher).begin();
   }
 
   /**
-   * Streams the entries whose keys have a prefix, and then every change of them. The stream reads
-   * from the group only when there is demand. It never completes: it runs until it is cancelled, or
-   * fails with a {@link WatchException}. Each materialization lists the entries again, so the
-   * source suits {@code RestartSource}.
+   * Streams the entries whose keys have a prefix, and then every change to those keys. The stream
+   * reads from the group only when there is demand. It never completes: it runs until it is
+   * cancelled, or fails with a {@link WatchException}. Each materialization lists the entries
+   * again, so the source suits {@code RestartSource}.
    *
    * <pre>{@code
    * Map<String, String> copy = new ConcurrentHashMap<>();
@@ -432,8 +436,8 @@ public final class RaftMap<V> {
   }
 
   /**
-   * As {@link #watch(String)}, but without the entries: it continues after an update that was
-   * handled earlier, in this process or in another one.
+   * Like {@link #watch(String)}, but does not list the existing entries first. The stream continues
+   * after an update that was handled earlier, in this process or in another one.
    *
    * @param epoch from {@link MapUpdate#epoch}
    * @param after from {@link MapUpdate#revision}
@@ -496,9 +500,9 @@ public final class RaftMap<V> {
     }
 
     /**
-     * Requires that nobody has changed the key since it was read. For a key that was absent, this
-     * is the same as {@link #ifAbsent}: it also holds if the key was put and removed again in
-     * between.
+     * Requires that the key has not changed since it was read. For a key that was absent, this is
+     * the same as {@link #ifAbsent}, so the condition also holds if the key was put and removed
+     * again in between.
      */
     public Step<V> ifUnchanged(RaftEntry<V> read) {
       return condition(
@@ -544,7 +548,7 @@ public final class RaftMap<V> {
      * Stores a value that expires.
      *
      * @param timeToLive the key is removed after this time, unless it is put again or renewed
-     *     before. With zero it never expires
+     *     first. Zero means that the key never expires
      */
     public Step<V> put(String key, V value, Duration timeToLive) {
       changes.add(map.change(Change.Kind.PUT, key, bytes(value), timeToLive));
@@ -552,8 +556,8 @@ public final class RaftMap<V> {
     }
 
     /**
-     * Gives a key a new time to live, counted from now; with zero it never expires. Its value and
-     * revision stay the same, and watchers are not told. An absent key stays absent.
+     * Gives a key a new time to live, counted from now. Zero means that the key never expires. Its
+     * value and revision stay the same, and watchers are not told. An absent key stays absent.
      */
     public Step<V> renew(String key, Duration timeToLive) {
       changes.add(map.change(Change.Kind.RENEW, key, NO_BYTES, timeToLive));

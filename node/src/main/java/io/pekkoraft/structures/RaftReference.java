@@ -64,8 +64,8 @@ public final class RaftReference<V> {
    * Sets the value.
    *
    * @return whether there was a value before
-   * @deprecated The answer {@code false} looks like a failure. Use {@link #set(Object)}, after
-   *     {@link #withTimeout} if you need another timeout.
+   * @deprecated The answer {@code false} looks like a failure. Use {@link #set(Object)}. If you
+   *     need another timeout, call {@link #withTimeout} first.
    */
   @Deprecated
   public CompletionStage<TypedOutcome<Boolean>> set(V value, Duration timeout) {
@@ -91,8 +91,8 @@ public final class RaftReference<V> {
   }
 
   /**
-   * Replaces the value atomically with a function of it, as {@link RaftMap#update(String,
-   * Function)} does for a key.
+   * Atomically replaces the value with the result of applying a function to it, as {@link
+   * RaftMap#update(String, Function)} does for a key.
    */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
       Function<@Nullable V, @Nullable V> change) {

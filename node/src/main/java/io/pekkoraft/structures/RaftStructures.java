@@ -45,16 +45,16 @@ import org.jspecify.annotations.Nullable;
  * shared.lock("invoices").withLock(holding -> invoices.sendAll(holding.token()));
  * }</pre>
  *
- * <p>The locks and registered keys of one instance belong to one <em>session</em>, which the
- * instance keeps alive. The group frees them when the instance is closed, in the coordinated
- * shutdown of the actor system, or when it has not heard from the instance for the session's time
- * to live. After a session has ended, the next request opens a new one, unless the instance is
- * closed.
+ * <p>The locks and {@linkplain RaftMap#register registered keys} of one instance belong to one
+ * <em>session</em>, which the instance keeps alive. They are freed when the instance is closed,
+ * when the actor system runs its coordinated shutdown, or when the group has not heard from the
+ * instance for the session's time to live. After a session has ended, the next request opens a new
+ * one, unless the instance is closed.
  *
  * <p>Each request takes effect at most once, and ends with a {@link TypedOutcome} within its
  * timeout. A call without a timeout uses the setting {@code pekko-raft.request-timeout}. A stage
  * fails with an exception only if a function that you passed in has failed. This class is
- * thread-safe. Callbacks of its stages may block, as those of a {@link RaftClient} may.
+ * thread-safe. As with a {@link RaftClient}, callbacks on its stages may block.
  */
 @StableApi
 @DoNotInherit
@@ -166,9 +166,10 @@ public final class RaftStructures implements AutoCloseable {
    *
    * @param permits the number of permits. Use the same number everywhere: while the semaphore has
    *     holders, a request with another number is {@code Rejected}. In {@linkplain
-   *     Structures#useVersion version} 1 of the state machine, the latest number counts instead
-   * @throws IllegalArgumentException if {@code permits} is not positive, or no {@link #lock} can
-   *     have this name
+   *     Structures#useVersion version} 1 of the state machine, such a request is accepted, and its
+   *     number replaces the earlier one
+   * @throws IllegalArgumentException if {@code permits} is not positive, or the name is not valid
+   *     for a {@link #lock}
    */
   public RaftLock semaphore(String name, int permits) {
     if (permits < 1) {
@@ -189,12 +190,13 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * Ends the session, which frees all its locks and registered keys. Their holders are told that
-   * they are {@linkplain RaftHolding#lost lost}. Watches and waits for a lock or key end, and
-   * further calls are {@code Rejected} at once. Writes that are under way are still answered. The
-   * member or client that this instance uses keeps running. This method does not block.
+   * Ends the session, which frees all its locks and registered keys. Their holders are notified
+   * through {@link RaftHolding#lost}. All watches end, and so do all requests that wait for a lock
+   * or key. Further calls are {@code Rejected} at once. Writes that are under way are still
+   * answered. The member or client that this instance uses keeps running. This method does not
+   * block.
    *
-   * <p>An application that ends with its actor system does not have to call it.
+   * <p>An application that ends together with its actor system does not have to call this method.
    */
   @Override
   public void close() {
@@ -205,8 +207,8 @@ public final class RaftStructures implements AutoCloseable {
    * Like {@link #close}, but returns a stage for the result.
    *
    * @return a stage that completes with true when the group has freed the locks and registered
-   *     keys. It completes with false if the group stays unreachable for the time to live; the
-   *     locks and keys then expire
+   *     keys. It completes with false if the group stays unreachable for the session's time to
+   *     live; the locks and keys then expire
    */
   public CompletionStage<Boolean> closeAsync() {
     synchronized (this) {
@@ -231,8 +233,8 @@ public final class RaftStructures implements AutoCloseable {
    * Releases all locks and registered keys, and rejects requests for new ones. Maps and counters
    * keep working, in a new session.
    *
-   * @param patience completes when the time for work under {@code withLock} to finish is over
-   * @param grace completes when the time for holders to release their grants themselves is over
+   * @param patience completes when work that runs in {@code withLock} has had enough time to finish
+   * @param grace completes when the holders have had enough time to release their grants themselves
    * @param confirmation how long to wait for the group once all holders have stopped
    * @return whether everything was released; completes only after all holders have stopped
    */
@@ -366,7 +368,8 @@ public final class RaftStructures implements AutoCloseable {
     AtomicInteger stops = new AtomicInteger();
     UnaryOperator<Outcome> noted =
         failure -> {
-          // Tolerate one such failure, because a member also stops briefly when it rejoins.
+          // Tolerate the first MEMBER_STOPPED refusal, because a member also stops briefly when it
+          // rejoins the group.
           boolean isStopped =
               client instanceof RaftGroup
                   && Refusal.MEMBER_STOPPED.isCauseOf(failure)

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a read whenever the state may have changed. Only one read runs at a time, and wake-ups
- * during a read cause one further read.
+ * Repeats a read whenever the state may have changed. Only one read runs at a time. If any changes
+ * are signalled during a read, one more read follows.
  */
 final class ReadLoop {
   private static final Logger LOG = LoggerFactory.getLogger(ReadLoop.class);

@@ -27,8 +27,8 @@ final class Registration {
   private final long deadlineNanos;
 
   /**
-   * The index at which the key was last found taken. The next two fields identify this process's
-   * session at that time.
+   * The log index at which a put last failed because the key had another revision than expected.
+   * The next two fields identify this process's session at that time.
    */
   private volatile long takenIndex;
 
@@ -62,9 +62,9 @@ final class Registration {
   }
 
   /**
-   * Puts the key if it has the given revision. The answer is awaited even after the caller's
-   * deadline: a key that was put too late must be removed again, which requires the revision from
-   * the answer.
+   * Puts the key if it has the given revision. This method's stage waits for the answer even after
+   * the caller's deadline. A key that was put too late must be removed again, and the removal needs
+   * the revision from the answer.
    *
    * @return a stage that yields true if the key had a different revision
    */
@@ -90,7 +90,7 @@ final class Registration {
       if (proposal.outcome() instanceof Outcome.Indeterminate) {
         proposal
             .lease()
-            .end(); // without its revision, the key can only be removed with its session
+            .end(); // the key's revision is unknown, so only ending the session can remove the key
       }
       return false;
     }
@@ -113,7 +113,7 @@ final class Registration {
               if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
                 return CompletableFuture.completedFuture(true);
               }
-              List<Long> numbers = done.answer().numbers(); // an older member names no session
+              List<Long> numbers = done.answer().numbers(); // empty if an older release answered
               long holder = numbers.isEmpty() ? 0 : numbers.get(0);
               if (holder == 0 || isOwnSession(holder)) {
                 return put(revision(done));

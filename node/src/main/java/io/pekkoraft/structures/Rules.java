@@ -2,15 +2,15 @@ package io.pekkoraft.structures;
 
 /**
  * The behaviour that differs between the versions of {@link Structures}. A version never changes
- * once it is released, because logs are replayed by the version that was in force when they were
- * written.
+ * once it is released, because each log entry is replayed under the version that was in force when
+ * the entry was written.
  */
 record Rules(int version) {
   static final int NEWEST = 2;
 
   /**
-   * Returns whether the answer to a failed step includes the values of its keys, in addition to
-   * their revisions.
+   * Returns whether the answer to an update whose conditions failed includes the values of the
+   * tested keys, in addition to their revisions.
    */
   boolean answersWithValues(int conditions, long session) {
     return version < 2 || (conditions == 1 && session != 0); // RaftMap.update needs the value
@@ -27,9 +27,9 @@ record Rules(int version) {
   }
 
   /**
-   * Returns the expiry time or time to live after an owner has repeated a request. Since version 2,
-   * a request never shortens it, because requests can be reordered and the owner relies on the
-   * longest time that it asked for.
+   * Returns the new expiry time or time to live when an owner repeats its request for a lock. Since
+   * version 2, a repeated request never shortens that time, because requests can be reordered and
+   * the owner relies on the longest time that it asked for.
    */
   long renewed(long beforeNanos, long askedNanos) {
     return version < 2 ? askedNanos : Math.max(beforeNanos, askedNanos);

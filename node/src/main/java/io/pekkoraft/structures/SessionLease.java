@@ -28,8 +28,8 @@ final class SessionLease {
   private static final int KEEP_ALIVES = 4;
 
   /**
-   * The fraction of the guaranteed time that the lease uses. The rest is a margin for notifying
-   * holders.
+   * The lease lasts for this fraction of the time for which the group is certain to keep the
+   * session. The rest is a margin for notifying holders.
    */
   private static final double RELIED_ON = 0.975;
 
@@ -131,8 +131,8 @@ final class SessionLease {
   }
 
   /**
-   * Renews the lease. If it has lapsed while in use, ends the session instead, because a holder may
-   * have seen {@code isHeld() == false} and stopped.
+   * Renews the lease. If the lease has already expired while it had holders or waiters, this method
+   * ends the session instead, because a holder may have seen {@code isHeld() == false} and stopped.
    */
   private void prove(long sentNanos) {
     synchronized (this) {
@@ -174,7 +174,10 @@ final class SessionLease {
     return true;
   }
 
-  /** Like {@link #add}, but first renews the lease if it expired before the grant arrived. */
+  /**
+   * Like {@link #add}, but first renews the lease if it has expired, which can happen before the
+   * group's reply arrives.
+   */
   CompletionStage<Boolean> keep(Object dependent, Runnable lost, Duration timeout) {
     if (add(dependent, lost) || isOver) {
       return CompletableFuture.completedFuture(!isOver);

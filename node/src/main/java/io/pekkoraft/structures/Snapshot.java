@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Encodes the state as length-prefixed records, as described in {@code docs/format.md}. An end
  * marker lets an enclosing state machine append its own data.
  *
- * @param changed the last entry of the log that changed anything
+ * @param changed the index of the last log entry that changed a key or a lock
  */
 record Snapshot(Entries entries, Claims claims, long changed) {
   private static final byte BEGIN = 32;
@@ -151,7 +151,8 @@ record Snapshot(Entries entries, Claims claims, long changed) {
    * Reads exactly the bytes that {@link #write} wrote.
    *
    * @param entries receives the keys; must be empty, as must {@code claims}
-   * @param replaced the current entries, whose equal values are reused to save heap
+   * @param replaced the entries that the snapshot replaces. To save heap, a value that has not
+   *     changed is reused
    * @throws IOException if the snapshot is malformed
    */
   static Snapshot read(InputStream stream, Entries entries, Claims claims, Entries replaced)

@@ -33,12 +33,12 @@ import org.apache.pekko.annotation.InternalApi;
  * RaftGroup group = PekkoRaft.get(system).start("shared", state);
  * }</pre>
  *
- * <p>Your own state machine can contain an instance instead, so that one group serves both. It must
- * then return true from {@code usesTime}, and forward all calls of {@code timer} and {@code
- * sessionEnded}. It must forward the commands and queries for which {@link #owns} is true. It must
- * also include the instance in its snapshot; {@link #restore} reads exactly the bytes that {@link
- * #writeSnapshot} wrote. The contained instance stays at version 1 until you call {@link
- * #useVersion}.
+ * <p>Alternatively, your own state machine can contain an instance, so that one group stores both
+ * your state and the structures. Your state machine must then return true from {@code usesTime},
+ * and forward all calls of {@code timer} and {@code sessionEnded} to the instance. It must forward
+ * the commands and queries for which {@link #owns} is true. It must also include the instance in
+ * its snapshot; {@link #restore} reads exactly the bytes that {@link #writeSnapshot} wrote. The
+ * contained instance stays at version 1 until you call {@link #useVersion}.
  */
 @StableApi
 @DoNotInherit
@@ -50,7 +50,7 @@ public final class Structures implements StateMachine {
   private volatile Entries entries = new Entries(touched::add);
   private Claims claims = new Claims(name -> touched.add(Changes.lock(name)));
 
-  /** The last entry of the log that changed anything. */
+  /** The index of the last log entry that changed a key or a lock. */
   private long changed;
 
   private volatile long bytes;
@@ -117,10 +117,10 @@ public final class Structures implements StateMachine {
    * in four ways: the number of permits is fixed while a lock has holders, a request never shortens
    * a grant, a release can name its token, and answers are smaller.
    *
-   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and
-   * call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Your
-   * existing versions must keep mapping to 1. Otherwise old log entries would be replayed under
-   * different rules.
+   * <p>If your state machine contains this one, switch to version 2 as follows. Raise your own
+   * newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 2 : 1)}
+   * from your own {@code useVersion}. Your existing versions must keep mapping to 1. Otherwise old
+   * log entries would be replayed under different rules.
    */
   @Override
   public void useVersion(int version) {

@@ -20,21 +20,22 @@ import org.slf4j.LoggerFactory;
  * keys of a process. Thread-safe.
  *
  * <p>It runs in the last phase before the members stop. HTTP requests, entities and singletons have
- * finished by then, so they keep their locks for as long as they run. A holding is released only
- * after its holder has been notified and has stopped. If the holder does not stop in time, the
- * holding is left to expire, because a release would let the next holder run concurrently.
+ * finished by then, so they keep their locks for as long as they run. A {@link RaftHolding} is
+ * released only after its holder has been notified and has stopped. If the holder does not stop in
+ * time, the holding is left to expire, because a release would let the next holder run
+ * concurrently.
  */
 final class StructuresShutdown implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(StructuresShutdown.class);
   private static final String PHASE = CoordinatedShutdown.PhaseClusterShutdown();
 
-  /** The time for work under a lock to finish, in tenths of the phase's timeout. */
+  /** How long work that holds a lock may take to finish, in tenths of the phase's timeout. */
   private static final int WORK = 5;
 
-  /** The time for a notified holder to release its grant, in the same unit. */
+  /** How long a notified holder may take to release its grant, in tenths of the phase's timeout. */
   private static final int GRACE = 1;
 
-  /** The time for the group to confirm the release, in the same unit. */
+  /** How long the group may take to confirm the release, in tenths of the phase's timeout. */
   private static final int CONFIRMATION = 4;
 
   private static final ExtensionId<StructuresShutdown> ID =
@@ -95,8 +96,8 @@ final class StructuresShutdown implements Extension {
                 LOG.warn(
                     "Locks or registered keys of this process may stay taken for their time to"
                         + " live: the group did not answer, or a holder did not stop in time. Work"
-                        + " under a lock should stop at RaftHolding.lost(). To give it more time,"
-                        + " raise pekko.coordinated-shutdown.phases.{}.timeout.",
+                        + " under a lock should stop when RaftHolding.lost() completes. To give it"
+                        + " more time, raise pekko.coordinated-shutdown.phases.{}.timeout.",
                     PHASE);
               }
               return Done.done();

@@ -7,8 +7,9 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param heapBytes the estimated heap of keys, values and locks
  * @param keptBytes the heap of old values that a snapshot in progress still needs
- * @param mapBytes the keys and values, as they count against {@link #MAX_MAP_BYTES}
- * @param claims the owners that hold a lock or wait for one
+ * @param mapBytes the size of the keys and values that counts against the limit {@link
+ *     #MAX_MAP_BYTES}
+ * @param claims the number of owners that hold a lock or wait for one
  */
 @InternalApi
 public record StructuresUsage(long heapBytes, long keptBytes, long mapBytes, int claims) {

@@ -52,7 +52,10 @@ final class UpdateCursor<V> {
    */
   private final long firstAnswerDueNanos;
 
-  /** The revision of each page but the last, by the page's last key. */
+  /**
+   * Maps the last key of each page to the revision at which the page was read. The final page is
+   * not included.
+   */
   private final NavigableMap<String, Long> pages = new TreeMap<>();
 
   private long lastPageRevision;
@@ -170,7 +173,8 @@ final class UpdateCursor<V> {
           readLatest(
               new Query(Query.Kind.ENTRIES, watched, pages.isEmpty() ? "" : pages.lastKey(), 0),
               this::onPage);
-      // Avoid reader.next, which would wait for a change and so delay the complete copy.
+      // Avoid reader.next, which would wait for a change. That would delay the update that
+      // completes the consumer's copy.
       case CATCHING_UP ->
           readLatest(new Query(Query.Kind.EVENTS, watched, "", after), this::onMissedChanges);
       case FOLLOWING -> reader.next(after).thenApplyAsync(this::onResult, origin.executor());
@@ -248,7 +252,7 @@ final class UpdateCursor<V> {
     return changes.isEmpty() ? List.of() : List.of(update(changes, false));
   }
 
-  /** Returns no update if the read is to be repeated, and throws otherwise. */
+  /** Returns an empty list if the read should be repeated, and throws otherwise. */
   private List<MapUpdate<V>> onRefusal(WatchReader.Result result) {
     if (result instanceof WatchReader.Forgotten) {
       throw forgotten();

@@ -32,7 +32,7 @@ public final class WatchException extends RuntimeException {
      * change is lost: continue at another member.
      */
     MEMBER_GONE,
-    /** The map's codec cannot decode a value. The cause is what the codec threw. */
+    /** The map's codec cannot decode a value. The cause is the exception that the codec threw. */
     UNREADABLE_VALUE,
     /** The {@link RaftStructures} was closed, or the actor system is terminating. */
     CLOSED

@@ -25,7 +25,7 @@ public final class WatchFailure {
      * another member.
      */
     MEMBER_GONE,
-    /** The map's codec cannot decode a value that was written at the next revision. */
+    /** The map's codec cannot decode a value in the next changes that the watch would deliver. */
     UNREADABLE_VALUE,
     /** {@link RaftMap.Watcher#changed} threw, returned null, or returned a stage that failed. */
     WATCHER_FAILED,
@@ -56,7 +56,7 @@ public final class WatchFailure {
     this.resume = resume;
   }
 
-  /** Returns what ended the watch. */
+  /** Returns why the watch ended. */
   public Reason reason() {
     return reason;
   }
@@ -66,7 +66,7 @@ public final class WatchFailure {
     return message;
   }
 
-  /** Returns what the watcher or the codec threw, or null if neither threw. */
+  /** Returns the exception that the watcher or the codec threw, or null if neither threw. */
   public @Nullable Throwable cause() {
     return cause;
   }
@@ -86,9 +86,9 @@ public final class WatchFailure {
   }
 
   /**
-   * Continues the same watch after {@link #revision}, following a short pause. The action that
-   * {@link RaftMap#watch} returned still ends it. Does nothing when called a second time, or if the
-   * reason is {@link Reason#CLOSED}.
+   * After a short pause, continues the same watch with the changes that follow {@link #revision}.
+   * You can still cancel the watch with the action that {@link RaftMap#watch} returned. Does
+   * nothing when called a second time, or if the reason is {@link Reason#CLOSED}.
    */
   public void resume() {
     if (reason != Reason.CLOSED && isResumed.compareAndSet(false, true)) {

@@ -45,8 +45,8 @@ public final class WatchReader {
   public sealed interface Result {}
 
   /**
-   * @param items the changes, in order, and never only a part of one revision; empty if nothing has
-   *     changed for a while
+   * @param items the changes, in order, or an empty list if nothing has changed for a while. The
+   *     changes of one revision are never split across batches
    * @param revision the last revision that the batch covers
    */
   public record Batch(List<Item> items, long revision) implements Result {}
@@ -62,7 +62,8 @@ public final class WatchReader {
    *
    * @param isHere whether this process has a member, which then answers the reads and signals the
    *     changes
-   * @param changes given a prefix, completes with true when a key with that prefix may have changed
+   * @param changes takes a prefix, and returns a future that completes with true when a key with
+   *     that prefix may have changed
    * @param executor completes the results
    */
   public record Origin(
@@ -72,7 +73,7 @@ public final class WatchReader {
       Function<String, CompletableFuture<Boolean>> changes,
       Executor executor) {}
 
-  /** Performs one read, for example within a limit on memory. */
+  /** Performs one read. An implementation may, for example, limit the memory that reads use. */
   public interface Reading {
     CompletionStage<ReadOutcome> read(
         RaftClient client, byte[] query, ReadConsistency consistency, Duration timeout);
@@ -110,14 +111,14 @@ public final class WatchReader {
             : ReadConsistency.lease();
   }
 
-  /** The epoch of the revisions; 0 while it is unknown. */
+  /** The epoch to which this watch's revisions belong; 0 while it is unknown. */
   public long epoch() {
     return inEpoch.epoch();
   }
 
   /**
-   * Returns the read consistency, which makes reads fail at a member that has lost contact with the
-   * leader.
+   * Returns the consistency of this watch's reads. It makes them fail at a member that has lost
+   * contact with the leader.
    */
   public ReadConsistency consistency() {
     return recent;
@@ -160,7 +161,7 @@ public final class WatchReader {
             });
   }
 
-  /** Whether the group is known to have left the epoch of the revisions. */
+  /** Whether the group is known to be in a different epoch from the one that this watch reads. */
   boolean isInOtherEpoch() {
     long present = origin.client().epoch();
     return present != 0 && epoch() != 0 && present != epoch();
@@ -183,7 +184,10 @@ public final class WatchReader {
         : now(batch);
   }
 
-  /** Completes with an empty batch, after a pause, if the read is worth repeating. */
+  /**
+   * Handles a refused read. If the read is worth repeating, the stage completes with an empty batch
+   * after a pause.
+   */
   CompletionStage<Result> refused(Outcome why, long after, long askedNanos) {
     if (isInOtherEpoch()) {
       return now(new Forgotten());

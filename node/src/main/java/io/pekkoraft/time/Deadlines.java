@@ -20,7 +20,10 @@ public final class Deadlines {
    */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 
-  /** The longest single timer, well below the scheduler's limit. Longer delays use several. */
+  /**
+   * The longest single timer, well below the scheduler's limit. A longer delay uses several timers
+   * in sequence.
+   */
   private static final Duration LONGEST = Duration.ofDays(30);
 
   /** A task that also runs if the scheduler shuts down before the task is due. */

@@ -8,8 +8,9 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The clocks and the random generator that pekko-raft uses in an actor system. The default is the
- * real ones. A simulation supplies its own when it creates the system:
+ * The clocks and the random generator that pekko-raft uses in an actor system. By default, these
+ * are the real clocks and a {@link SecureRandom}. A simulation supplies its own when it creates the
+ * system:
  *
  * <pre>{@code
  * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new TimeAndChance(clock, random)));
@@ -31,10 +32,12 @@ public final class TimeAndChance extends Setup {
   private final RandomGenerator random;
 
   /**
-   * Creates an instance whose wall clock is the monotonic clock, with 0 as the start of 1970.
+   * Creates an instance that derives its wall clock from the monotonic clock. The monotonic value 0
+   * corresponds to the start of 1970.
    *
    * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
-   * @param random the source of identities and seeds; in production, its sequence must be unique
+   * @param random the source of identities and seeds; in production, no other generator may produce
+   *     the same sequence
    */
   public TimeAndChance(LongSupplier monotonicNanos, RandomGenerator random) {
     this(monotonicNanos, () -> monotonicNanos.getAsLong() / 1000, random);
@@ -43,7 +46,8 @@ public final class TimeAndChance extends Setup {
   /**
    * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
    * @param timeOfDayMicros a wall clock, in microseconds since 1970
-   * @param random the source of identities and seeds; in production, its sequence must be unique
+   * @param random the source of identities and seeds; in production, no other generator may produce
+   *     the same sequence
    */
   public TimeAndChance(
       LongSupplier monotonicNanos, LongSupplier timeOfDayMicros, RandomGenerator random) {
@@ -52,7 +56,10 @@ public final class TimeAndChance extends Setup {
     this.random = random;
   }
 
-  /** Returns the actor system's instance. Keep it, as the lookup costs more than a clock read. */
+  /**
+   * Returns the actor system's instance. Store the result, because this lookup costs more than
+   * reading a clock.
+   */
   public static TimeAndChance of(ActorSystem<?> system) {
     return system.settings().setup().get(TimeAndChance.class).orElse(OF_THE_PROCESS);
   }

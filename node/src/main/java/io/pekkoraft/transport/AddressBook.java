@@ -24,7 +24,10 @@ public final class AddressBook {
     addresses = Collections.unmodifiableMap(new TreeMap<>(known));
   }
 
-  /** Returns an immutable map of all addresses. The instance changes only when an address does. */
+  /**
+   * Returns an immutable map of all addresses. The same map object is returned until an address
+   * changes.
+   */
   public Map<NodeId, String> addresses() {
     return addresses;
   }
@@ -35,8 +38,8 @@ public final class AddressBook {
   }
 
   /**
-   * Returns a copy of the configuration in which each joined member without an address gets its
-   * address from this book, if the book has one.
+   * Returns a copy of the configuration with missing addresses filled in from this book, where the
+   * book has them. Only members that have joined the group get an address.
    */
   public Configuration completed(Configuration members) {
     return members.withAddresses(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * split and sent to the remote {@link PartsActor}.
  */
 final class ArteryActor implements Recipient {
-  /** The allowance for the headers of Artery and of the message. */
+  /** The space reserved for Artery's header and the message's own header. */
   private static final int OVERHEAD_BYTES = 8 << 10;
 
   private final Recipient whole;
@@ -82,7 +82,7 @@ final class ArteryActor implements Recipient {
   }
 
   /**
-   * @return false if the message is too large even for splitting
+   * @return false if the message is too large even to be sent in parts
    */
   private boolean tellInParts(byte[] head, byte[] body) {
     int length = Frames.length(head, body);

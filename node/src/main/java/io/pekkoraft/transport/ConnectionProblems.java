@@ -30,7 +30,8 @@ final class ConnectionProblems {
   private final long toleratedNanos;
 
   /**
-   * @param toleratedNanos how long a starting process may take to become connected
+   * @param toleratedNanos how long connections to a process may fail before that is reported,
+   *     because the process may still be starting
    */
   ConnectionProblems(LongSupplier clock, long toleratedNanos) {
     this.clock = clock;

@@ -18,6 +18,9 @@ public interface Connections extends Executor {
   /** Returns whether the current thread is the transport's thread. */
   boolean isHere();
 
-  /** Runs a task repeatedly with a fixed delay. Runs missed during a process pause are skipped. */
+  /**
+   * Runs a task repeatedly with a fixed delay. Executions that fall due while the process is paused
+   * are skipped.
+   */
   void every(long intervalNanos, Runnable task);
 }

@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 
 /**
  * Splits incoming bytes into frames, each of which has a four-byte length prefix. A fragmented
- * frame is assembled in a reused array, so its bytes are copied once. Not thread-safe.
+ * frame is assembled in a reused array, so its bytes are copied only once. Not thread-safe.
  */
 final class FrameReader {
   static final int LENGTH_BYTES = 4;
 
-  /** A larger assembly buffer is discarded after use. */
+  /** An assembly buffer that is larger than this is discarded after use. */
   private static final int MAX_KEPT_BYTES = 256 << 10;
 
   private static final byte[] NO_BYTES = {};

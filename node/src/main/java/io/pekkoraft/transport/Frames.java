@@ -16,7 +16,10 @@ import java.nio.charset.StandardCharsets;
  * No other frame is read until both processes have agreed on a version.
  */
 final class Frames {
-  /** The newest supported protocol version. A connection uses the lower version of its two ends. */
+  /**
+   * The newest supported protocol version. If the two ends of a connection have different versions,
+   * they use the lower one.
+   */
   static final int VERSION = 2;
 
   /** The first version that has the frame {@link #BATCH}. */
@@ -54,7 +57,8 @@ final class Frames {
    * @param from the sender's Artery address
    * @param bootId the sender's boot id
    * @param to the Artery address of the intended receiver
-   * @param secret the receiver's secret
+   * @param secret the secret from the receiver's {@link ListenAddress}, which the receiver requires
+   *     for a connection
    * @param own the sender's listen address
    */
   record Hello(

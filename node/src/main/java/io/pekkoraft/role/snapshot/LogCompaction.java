@@ -88,9 +88,10 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns the oldest index to which this member can roll back on its own in order to skip a
-   * command, or {@link Applier#UNKNOWN}. A snapshot file counts once the log refers to it. A commit
-   * of the state machine's store is irreversible, so it counts as soon as it is requested.
+   * Returns the index of the oldest state that this member can restore without a peer, or {@link
+   * Applier#UNKNOWN}. The member can roll back and skip only the commands after that index. A new
+   * snapshot file raises the index once the log refers to the file. A commit of the state machine's
+   * store is irreversible, so it raises the index as soon as it is requested.
    */
   public long oldestStateIndex() {
     long stored = ports.storedIndex();
@@ -101,9 +102,9 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Returns {@link #oldestStateIndex} for the report to the leader, or the snapshot index if this
-   * member has lost its store. Reporting an unknown index could keep the leader from skipping a
-   * command, and the peers may be unable to send this member a snapshot until that command is
-   * skipped.
+   * member has lost its store. Reporting the index as unknown could cause a deadlock: the leader
+   * might refuse to skip a command, while the peers cannot send this member a snapshot until that
+   * command is skipped.
    */
   public long reportedStateIndex() {
     long oldest = oldestStateIndex();
@@ -257,13 +258,13 @@ public final class LogCompaction implements Applying.Listener {
     dropCoveredIfCrowded();
     takeIfWanted();
     if ((taking || export.writing() != null || retention.keepsLog()) && cannotWait()) {
-      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // until the next call
+      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // covers the next call too
     }
   }
 
   /**
-   * Drops entries that the last compaction kept for slow followers, if the budget has shrunk since.
-   * An idle group takes no further snapshot, and would otherwise keep them indefinitely.
+   * If the budget has shrunk since the last compaction, drops the entries that were kept for slow
+   * followers. An idle group takes no further snapshot, and would otherwise keep them indefinitely.
    */
   private void dropCoveredIfCrowded() {
     SnapshotDescriptor newest = node.state().snapshot();
@@ -277,8 +278,9 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Returns whether the throttling of snapshots must be lifted. It is lifted when a caller has
-   * waited too long, or the log has used half of its limit. It is also lifted when applying stalls,
-   * because commits may depend on the member that is receiving the snapshot.
+   * waited too long, or the log has used half of its limit. It is also lifted when entries are no
+   * longer being applied, because the group may be unable to commit until a member has received the
+   * snapshot.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -411,8 +413,9 @@ public final class LogCompaction implements Applying.Listener {
     export.forget(snapshot);
     if (snapshot.equals(node.state().snapshot())) {
       reaching(snapshot.index() + 1, snapshot);
-      // Also rewrite the snapshot at the same index. A newer one needs a further commit, which may
-      // depend on the member that is waiting for the snapshot.
+      // Also rewrite the snapshot at the same index. A newer snapshot needs another committed
+      // entry, and the group may be unable to commit one without the member that is waiting for the
+      // snapshot.
       exported(snapshot.index());
     }
   }
@@ -454,9 +457,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Called when a received snapshot has replaced the log. Compaction waits until that is durable
-   * and the snapshot is restored, because it deletes older snapshot files that the state machine
-   * may still have to read.
+   * Called when a received snapshot has replaced the log. Compaction waits until the replacement is
+   * durable and the snapshot is restored. If it ran earlier, it would delete older snapshot files
+   * that the state machine may still have to read.
    */
   void installed(SnapshotDescriptor snapshot) {
     installed = snapshot;
@@ -466,7 +469,7 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Runs any compaction that was waiting. A snapshot may replace entries only once they are
-   * durable, because the stored log can be cut only at a batch that it contains.
+   * durable, because the log on disk can be cut only at a batch that has already been written.
    */
   public void compactIfReady() {
     SnapshotDescriptor received = installed;
@@ -495,7 +498,7 @@ public final class LogCompaction implements Applying.Listener {
     if (!overtaken) {
       compact(state, snapshot);
     }
-    takeIfFull(); // the log may be over budget again, with no further entry to trigger this
+    takeIfFull(); // the log may be over budget again, and no new entry may come to trigger a check
   }
 
   private void compact(NodeState state, SnapshotTaken taken) {

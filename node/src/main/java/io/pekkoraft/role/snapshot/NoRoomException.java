@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class NoRoomException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** The last entry of the snapshot. */
+  /** The index of the last entry that the snapshot covers. */
   final long index;
 
   public NoRoomException(long index, String message, IOException cause) {

@@ -44,7 +44,10 @@ final class PartRequests {
   private long stored;
   private int storing;
 
-  /** Whether the stored length is known. An earlier run may have stored some parts. */
+  /**
+   * Whether this member knows yet how much of the snapshot is on its disk. It may have stored some
+   * parts before a restart.
+   */
   private boolean known;
 
   private long requestCount;
@@ -78,10 +81,10 @@ final class PartRequests {
   }
 
   /**
-   * Returns whether to give up on a silent source. The silence must have lasted for the given time,
-   * and at least as long as the transfer had taken until then, because starting over would cost
-   * about that much. Some retries must have failed too, because this process may merely have been
-   * paused.
+   * Returns whether to give up on a silent source. The silence must have lasted for the given time.
+   * It must also have lasted as long as the transfer ran before the silence, because starting over
+   * would take about that long. Some retries must have failed too, because this process may merely
+   * have been paused.
    */
   boolean isSilentFor(long atLeastNanos) {
     long silentNanos = node.monotonicNanos() - progressedNanos;
@@ -152,8 +155,8 @@ final class PartRequests {
   }
 
   /**
-   * Repeats the earlier requests that a later reply has overtaken, because they are presumably
-   * lost.
+   * Repeats the unanswered requests that were sent before the one just answered, because they are
+   * presumably lost.
    */
   private void askAgainBefore(long offset, long number) {
     for (Map.Entry<Long, Request> one : List.copyOf(inFlight.headMap(offset).entrySet())) {
@@ -189,7 +192,7 @@ final class PartRequests {
       return false;
     }
     if (part.nextOffset() > arrived && FileList.isList(snapshot.contentHash())) {
-      resumeAt(part.nextOffset()); // this member already has the files up to there
+      resumeAt(part.nextOffset()); // this member already has the files before that offset
       return true;
     }
     if (storing == 0 && part.nextOffset() != arrived) {

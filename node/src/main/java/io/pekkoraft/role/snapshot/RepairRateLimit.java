@@ -6,11 +6,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Rate-limits commands while the log is full because no snapshot can be written. Some commands must
- * get through, because only a command can repair the state. Reserving space for that command would
- * not work, because ordinary commands would use up the reserve.
+ * get through, because only a command can repair the state. Reserving log space for the repair
+ * would not work, because ordinary commands would use up the reserve.
  *
- * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its
- * size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
+ * <p>Each command adds to a debt that is measured in time and shrinks as time passes. A command
+ * adds 100 ms, plus up to ten seconds depending on its size. Only small commands are admitted while
+ * there is a debt, so large ones cannot starve them.
  */
 final class RepairRateLimit {
   private static final long COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

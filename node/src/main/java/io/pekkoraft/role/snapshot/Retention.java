@@ -40,8 +40,8 @@ public final class Retention {
   private long droppedBytes;
 
   /**
-   * Whether a member exceeded the limit and had to start over. Cleared once no member is catching
-   * up.
+   * Whether the log kept for a member exceeded the size limit, so that the member had to start
+   * over. Cleared once no member is catching up.
    */
   private boolean limitWasExceeded;
 
@@ -69,7 +69,7 @@ public final class Retention {
     needs.put(member, new Need(snapshot, before, node.monotonicNanos()));
   }
 
-  /** Renews the retention for a member, if it has any. */
+  /** Records a message from a member, so that any data kept for it does not expire yet. */
   public void heard(NodeId member) {
     needs.computeIfPresent(
         member,
@@ -105,7 +105,10 @@ public final class Retention {
         >= electionTimeouts * node.settings().electionTimeoutNanos();
   }
 
-  /** A member that exceeds the limit has to start over with the newest snapshot. */
+  /**
+   * If the log kept for a member exceeds the limit, the member has to start over with the newest
+   * snapshot.
+   */
   private boolean keepsTooMuch(Need need) {
     return keptBytes(need) > node.settings().snapshots().keptLogBytes();
   }
@@ -115,8 +118,8 @@ public final class Retention {
   }
 
   /**
-   * Returns whether a member has used half of the retention limit, or the limit was recently
-   * exceeded.
+   * Returns whether the log kept for some member has reached half of the size limit, or the limit
+   * was recently exceeded.
    */
   boolean isScarce() {
     for (Need need : needs.values()) {
@@ -132,7 +135,10 @@ public final class Retention {
     return index >= firstIndex;
   }
 
-  /** Returns the index of the oldest snapshot from which the log on disk could continue. */
+  /**
+   * Returns the lowest index that a snapshot must cover for the log on disk to follow it without a
+   * gap.
+   */
   long baseIndex() {
     return firstIndex - 1;
   }

@@ -57,8 +57,8 @@ public final class ServedSnapshots {
   }
 
   /**
-   * Prefers the snapshot that the member has begun to fetch. Returns null if no suitable snapshot
-   * exists yet.
+   * Chooses the snapshot to send, and prefers the one that the member has begun to fetch. Returns
+   * null if no suitable snapshot exists yet.
    */
   private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
     Given before = given.get(member);
@@ -72,8 +72,8 @@ public final class ServedSnapshots {
   }
 
   /**
-   * Sends a part that was read from disk to the member that is fetching it. Other parts are
-   * ignored, because they belong to a snapshot that the leader is pushing.
+   * Sends a part that was read from disk to the member that is fetching it. A part that the member
+   * is not fetching is ignored, because it belongs to a snapshot that the leader is pushing.
    */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();

@@ -19,16 +19,21 @@ import org.jspecify.annotations.Nullable;
  * Fetches a snapshot from a peer, when the leader's log no longer has the entries that this member
  * needs (Raft 7).
  *
- * <p>The fetch continues when the leader or the role of either member changes. Stored parts are
- * identified by their content alone, so the fetch also continues after a restart.
+ * <p>The fetch continues when the group gets a new leader, or when this member or its peer changes
+ * its role. Stored parts are identified by their content alone, so the fetch also continues after a
+ * restart.
  */
 public final class SnapshotFetch {
 
-  /** How long a source may be silent before its first part. */
+  /**
+   * How long a source (the peer that is asked for the snapshot) may be silent before it sends the
+   * first part.
+   */
   private static final int SILENT_ELECTION_TIMEOUTS = 2;
 
   /**
-   * The minimum wait for a source that goes silent during the transfer, which allows for a restart.
+   * The minimum wait for a source that goes silent during the transfer. It gives the source time to
+   * restart.
    */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
@@ -194,7 +199,10 @@ public final class SnapshotFetch {
     }
   }
 
-  /** Called when a part has been stored, which may belong to another snapshot. */
+  /**
+   * Called when a part has been stored. The part may belong to a snapshot that is not being
+   * fetched.
+   */
   void stored(SnapshotPartStored part) {
     PartRequests present = parts;
     Source from = source;

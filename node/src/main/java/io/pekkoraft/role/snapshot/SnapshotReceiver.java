@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * the whole log and the state.
  *
  * <p>If the log already has the snapshot's last entry, the follower ignores the snapshot and
- * applies its own entries. The paper instead installs the snapshot and keeps the later entries.
- * Here that could leave a stored log whose recovery needs entries that have been deleted.
+ * applies its own entries. The paper instead installs the snapshot and keeps the later entries. In
+ * this implementation, that could make recovery of the stored log depend on entries that have been
+ * deleted.
  */
 public final class SnapshotReceiver {
   private final NodeContext node;
@@ -104,7 +105,7 @@ public final class SnapshotReceiver {
     } else if (stored.complete() && applying.wants(snapshot)) {
       applying.take(snapshot);
     }
-    if (part != null && part.term() == state().term()) { // timestamps are valid for one term
+    if (part != null && part.term() == state().term()) { // send times hold only within their term
       answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
     }
   }

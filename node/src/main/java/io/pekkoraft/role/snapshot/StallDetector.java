@@ -4,8 +4,8 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Detects that this member's disk or state machine has stalled. Peers would not notice, because
- * heartbeats wait for neither.
+ * Detects that this member's disk or state machine has stalled. Peers would not notice a stall,
+ * because heartbeats do not wait for the disk or the state machine.
  */
 public final class StallDetector {
   /**
@@ -73,8 +73,8 @@ public final class StallDetector {
   }
 
   /**
-   * Returns whether the state machine has entries to apply, or a snapshot to write that blocks
-   * commands.
+   * Returns whether the state machine has entries to apply, or must finish a snapshot before
+   * commands are accepted again.
    */
   private boolean hasPendingWork() {
     return dueIndex > appliedIndex || compaction.holdsUpCommands();

@@ -26,7 +26,7 @@ final class StateExport {
     this.retention = retention;
   }
 
-  /** Returns the export in progress, whose descriptor has no file yet, or null. */
+  /** Returns the export in progress, or null if there is none. Its descriptor names no file yet. */
   @Nullable SnapshotDescriptor writing() {
     return writing;
   }
@@ -40,16 +40,16 @@ final class StateExport {
   }
 
   /**
-   * Returns false for a snapshot that is a list of files, if some member does not support that
-   * format.
+   * Returns false if the snapshot is a list of files and some member does not support that format.
    */
   boolean isReadable(SnapshotDescriptor snapshot) {
     return !FileList.isList(snapshot.contentHash()) || mayBeList();
   }
 
   /**
-   * Returns whether the snapshot may be written as a list of files. Members with unknown features
-   * are ignored, because a member always reports its features before it gets a snapshot.
+   * Returns whether the snapshot may be written as a list of files. A member that has not yet
+   * reported which features it supports is ignored, because it always reports them before it gets a
+   * snapshot.
    */
   boolean mayBeList() {
     return node.understands(Feature.FILE_LISTS)

@@ -10,7 +10,7 @@ final class StateSize {
 
   /**
    * The size above which a state counts as large. A smaller state is sent within a second at the
-   * default rate.
+   * default transfer rate.
    */
   private static final long LARGE_BYTES = 32 << 20;
 
