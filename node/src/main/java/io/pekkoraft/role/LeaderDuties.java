@@ -58,7 +58,7 @@ final class LeaderDuties {
 
   /**
    * Proposes the upgrade of a new group's state machine version. This also runs between heartbeats,
-   * because the group's first commands wait for the upgrade.
+   * because the group's first commands are held back until the upgrade is done.
    */
   void prepareNewGroup() {
     if (parts.first.arePending()) {
@@ -105,7 +105,7 @@ final class LeaderDuties {
 
   /**
    * Chooses which of two processes with the same id must stop. A new leader first waits long enough
-   * to learn whether an earlier leader has already chosen.
+   * to learn whether an earlier leader has already made that choice.
    */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();

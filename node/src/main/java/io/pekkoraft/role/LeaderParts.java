@@ -59,7 +59,8 @@ final class LeaderParts {
 
   /**
    * @param byTransfer whether a leadership transfer triggered the election
-   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
+   * @param earlierLeasesNanos how long the leases that were granted under earlier leaders may
+   *     remain valid
    * @param append appends an entry that the leader itself creates
    * @param resume handles the requests that were held during a leadership transfer
    */

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides when a {@link Leader} puts its group to sleep, and for how long. It does so only when no
- * member needs heartbeats, and the transport would report the crash of any member's process. See
- * {@link Sleeping}.
+ * Decides when a {@link Leader} puts its group to sleep, and for how long. The group sleeps only
+ * when no member needs heartbeats. The transport must also be watching each reachable member's
+ * process, so that it would report a crash. See {@link Sleeping}.
  */
 final class LeaderSleep {
   private final NodeContext node;
@@ -107,7 +107,11 @@ final class LeaderSleep {
         && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos();
   }
 
-  /** A majority must have confirmed this leader since it woke, and since its last work. */
+  /**
+   * Returns whether every reachable follower is ready to sleep. A majority must also have
+   * acknowledged a message that this leader sent after it last woke and after it last had work to
+   * do.
+   */
   private boolean areFollowersReady() {
     return isRecent(parts.replication.ledUntilNanos())
         && parts.replication.followers().stream()

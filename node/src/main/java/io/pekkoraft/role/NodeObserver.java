@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the decisions of a member, for logs, metrics and tests. Register it with {@code
- * io.pekkoraft.node.NodeObservers}. Unless a method says otherwise, it is called in the member's
- * actor. No method may block or throw.
+ * io.pekkoraft.node.NodeObservers}. Each method is called in the member's actor, unless its
+ * description says otherwise. No method may block or throw.
  */
 @StableApi
 public interface NodeObserver {
@@ -54,7 +54,7 @@ public interface NodeObserver {
   /** Called when another member has refused this member a vote or pre-vote. */
   default void voteRefused(NodeId voter, boolean preVote, VoteVerdict verdict) {}
 
-  /** Called when an incoming message was dropped by the check of its header. */
+  /** Called when an incoming message was dropped because its header failed the identity check. */
   default void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {}
 
   /**
@@ -74,18 +74,22 @@ public interface NodeObserver {
    */
   default void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {}
 
-  /** Reports the times of a command on this leader. The commands are sampled, one at a time. */
+  /**
+   * Reports how long each stage of a command took on this leader. Only a sample of the commands is
+   * timed, one command at a time.
+   */
   default void commandTimed(CommandTimes times) {}
 
   /**
    * Reports how long a client in this process waited for a committed command, whichever member is
-   * the leader. The commands are sampled, one at a time. Any thread may call this method.
+   * the leader. Only a sample of the commands is timed, one command at a time. Any thread may call
+   * this method.
    */
   default void commandAnswered(long nanos) {}
 
   /**
-   * Called for each attempt of a client in this process that failed or has an unknown outcome. Any
-   * thread may call this method.
+   * Called whenever an attempt by a client in this process fails or ends with an unknown outcome.
+   * Any thread may call this method.
    */
   default void requestFailed(Outcome outcome) {}
 
@@ -99,10 +103,10 @@ public interface NodeObserver {
   default void alarm(String what) {}
 
   /**
-   * Called when an obstacle to the member's work appears, changes or ends, such as a disk that does
-   * not answer.
+   * Called when a problem that hinders the member appears, changes or ends. An example is a disk
+   * that does not answer.
    *
-   * @param trouble a description, or an empty string when the obstacle is gone
+   * @param trouble a description of the problem, or an empty string when the problem has ended
    */
   default void hindered(String trouble) {}
 
@@ -116,7 +120,7 @@ public interface NodeObserver {
    * Called right after the member has fallen asleep.
    *
    * @param absent the members to which the leader or this member has no connection; usually none.
-   *     This member may not wake when they stop or return
+   *     If one of them stops or returns, this member might stay asleep
    */
   default void fellAsleep(List<NodeId> absent) {}
 
@@ -134,7 +138,8 @@ public interface NodeObserver {
    * Called when a command had a different result on another member, which means that one of the two
    * state machines is not deterministic. Both members report it.
    *
-   * @param index the index of the first such command among the results that both members still keep
+   * @param index the index of the first command whose results differ. Only the results that both
+   *     members still keep are compared
    */
   default void resultsDiffer(long index, NodeId other) {}
 

@@ -59,8 +59,9 @@ public record NodeSettings(
           96 * 1024);
 
   /**
-   * The autopilot must wait at least this many election timeouts before it treats a member as gone.
-   * That is longer than a restart or a short network partition.
+   * The autopilot, which changes the membership automatically, must wait at least this many
+   * election timeouts before it treats a member as gone. That is longer than a restart or a short
+   * network partition.
    */
   private static final int GONE_ELECTION_TIMEOUTS = 10;
 

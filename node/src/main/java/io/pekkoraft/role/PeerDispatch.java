@@ -211,7 +211,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role;
   }
 
-  /** The notice may be stale: this member's own log may show that it was admitted again. */
+  /**
+   * Handles a peer's notice that this member was removed. The notice may be stale, because this
+   * member's own log may show that it was admitted again.
+   */
   @Override
   public Role onRemoved(Removed notice) {
     OwnMembership membership = role.subsystems.ownMembership;

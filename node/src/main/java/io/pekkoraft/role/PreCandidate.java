@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are
  * ignored, so a stale grant cannot start an election against a live leader.
  *
- * <p>In a process that runs many elections at once, two members often start a pre-vote at the same
- * time. The member with the greater id then abandons its round, but only once.
+ * <p>When processes run the elections of many groups at once, two members of a group often start a
+ * pre-vote at the same time. The member with the greater id then abandons its round, but only once.
  *
  * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link
  * Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader
@@ -115,8 +115,8 @@ public final class PreCandidate extends Role {
   }
 
   /**
-   * Checks leader stickiness again before the election, because it also applies to a member's own
-   * vote.
+   * Starts the election if a majority has granted the pre-vote. Leader stickiness is checked again
+   * first, because it also applies to a member's vote for itself.
    */
   private Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
@@ -131,7 +131,8 @@ public final class PreCandidate extends Role {
   /**
    * Avoids a split vote in a process that is busy with many elections, where random timeouts often
    * fail to keep two members apart. The member with the greater id abandons its round. It does so
-   * only once, because a rival that receives no replies would keep asking and never win.
+   * only once. Otherwise it would give way for ever to a rival that receives no replies, and so
+   * keeps asking without winning.
    */
   @Override
   void onPreVoteGranted(NodeId asker) {

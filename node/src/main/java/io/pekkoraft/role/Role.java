@@ -142,8 +142,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Returns false before recovery and after a failure, when the member must not vote or
-   * acknowledge.
+   * Returns false until the member has read its log, and after a failure. At those times it must
+   * not vote or acknowledge entries.
    */
   boolean participates() {
     return true;
@@ -211,7 +211,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   // --- leader stickiness (thesis 4.2.3)
 
   private boolean mustRefuseVote(NodeId from, VoteRequest request) {
-    // A recorded vote can be repeated without waiting for the stale disk check.
+    // Before it casts a new vote, a restarted member asks the candidate whether the member's disk
+    // is an old copy (StaleDiskCheck). A vote that is already recorded can be repeated without that
+    // check.
     boolean decided = request.term() == state().term() && state().votedFor() != null;
     if (!decided && subsystems.staleDisk.greetUnanswered(from)) {
       return true;
@@ -261,7 +263,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   final Role onPreVoteRequest(NodeId from, PreVoteRequest request) {
-    subsystems.staleDisk.greetUnanswered(from); // completes the check before the real vote
+    subsystems.staleDisk.greetUnanswered(from); // so that the real vote need not wait for it
     VoteVerdict verdict =
         permitsVoteFor(from, node.monotonicNanos())
             ? VoteRule.decidePreVote(state(), request.term(), request.last())
@@ -383,7 +385,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     }
   }
 
-  /** Updates the bound on how stale the local state may be. */
+  /**
+   * Updates the latest time at which the local state is known to have been current, for reads that
+   * accept stale data up to a maximum age.
+   */
   void proveFreshness() {}
 
   /** Handles reads that must see all completed writes, and so need the leader's commit index. */
@@ -396,7 +401,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     awaitLeader(requests, reason());
   }
 
-  /** Retries forwarded requests that an earlier leader has certainly not appended. */
+  /**
+   * Retries requests that were forwarded to an earlier leader and were certainly not appended to
+   * its log.
+   */
   final void proposeAgain(List<ClientRequest> requests) {
     if (!requests.isEmpty()) {
       onCommands(requests);

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * followers expect none. {@link LeaderSleep} decides when a group goes to sleep.
  *
  * <p>Every message wakes a member, except a status query and a late heartbeat reply. The member
- * then wakes its peers, and continues as if a heartbeat had just been exchanged. The transport
- * sends a message when it loses contact with a peer's process, so a dead leader is detected.
+ * then wakes its peers, and continues as if a heartbeat had just been exchanged. A dead leader is
+ * still detected, because the transport notifies the member when it loses contact with a peer's
+ * process.
  *
  * <p>Sleep does not affect safety: Raft is safe without heartbeats, and neither sleeping nor waking
  * extends a lease.
@@ -101,7 +102,8 @@ final class Sleeping {
   /**
    * Wakes the peers, because this member is stopping or has failed.
    *
-   * @param follows whether this member is a follower, to which a sleep request may be in flight
+   * @param follows whether this member is a follower. A follower wakes its peers even if it is
+   *     awake, because the leader may already have told the group to sleep
    */
   void end(boolean follows) {
     if (asleep) {

@@ -63,7 +63,7 @@ record StatusReport(Role role, Subsystems subsystems) {
         .collect(Collectors.joining("; "));
   }
 
-  /** Returns the status, the reason why each request is pending, and the usage of the queues. */
+  /** Returns the status, the reason why each request is pending, and how full each queue is. */
   NodeCommand.Explained explain(List<ClientRequest> requests) {
     long uncommitted = role instanceof Leader leader ? leader.uncommittedBytes() : 0;
     List<Explanation.Queue> queues = new ArrayList<>();
@@ -84,7 +84,10 @@ record StatusReport(Role role, Subsystems subsystems) {
         status(), requests.stream().map(this::awaited).toList(), queues);
   }
 
-  /** Returns the reply to {@link NodeCommand.GetFitFollowers}. */
+  /**
+   * Returns how long each follower has been ready to take over the leadership. This is the reply to
+   * {@link NodeCommand.GetFitFollowers}.
+   */
   Map<NodeId, Long> fitNanos() {
     return role instanceof Leader leader && isSettled(leader.parts)
         ? leader.parts.liveness.fitNanos()

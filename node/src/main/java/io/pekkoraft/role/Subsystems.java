@@ -183,7 +183,10 @@ public final class Subsystems {
     }
   }
 
-  /** Called after each message. Runs due checks, and flushes the handler's messages and writes. */
+  /**
+   * Called after each message. Runs the checks that are due, sends the handler's messages, and
+   * starts the next disk write.
+   */
   void handlerReturned() {
     replies.leave();
     if (!node.hasFailed()) {

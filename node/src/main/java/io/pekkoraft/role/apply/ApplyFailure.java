@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records why a member has stopped applying entries, and what an operator can do about it. This
- * class also decides when to request a snapshot from a peer. After a transient error of the
- * machine, the member retries locally instead, because a snapshot would meet the same error.
+ * class also decides when to request a snapshot from a peer. After a transient I/O error on this
+ * host, such as a full disk, the member retries locally instead, because installing a snapshot
+ * would fail with the same error.
  */
 final class ApplyFailure {
   /**
    * The base of the exponential backoff between snapshot requests when the state machine keeps
-   * throwing. The backoff is reset once the state machine has run for longer than the next pause.
+   * throwing, in election timeouts. The backoff is reset if the state machine runs without an
+   * exception for longer than the next backoff would last.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
@@ -35,12 +37,12 @@ final class ApplyFailure {
           + " command is not at fault, so do not skip it";
 
   private static final String TRANSIENT_ADVICE =
-      "this member goes on by itself when that error of its machine has passed. If the disk is"
+      "this member goes on by itself when that error on its host has passed. If the disk is"
           + " full, free some space. ";
 
   /**
-   * The maximum backoff after a transient error, in election timeouts. Retries back off because
-   * each may replay the log.
+   * The maximum backoff after a transient error, in election timeouts. The backoff is needed
+   * because each retry may replay the log.
    */
   private static final int LONGEST_RETRY_PAUSE = 8;
 
@@ -48,7 +50,9 @@ final class ApplyFailure {
 
   private @Nullable StoppedApplying stopped;
 
-  /** The minimum index of a snapshot that ends the failure, or 0 if it is not known. */
+  /**
+   * The lowest index that a snapshot must have to end the failure, or 0 if that index is not known.
+   */
   private long awaitsStateAt;
 
   /** The number of consecutive failures of the state machine. */
@@ -66,7 +70,10 @@ final class ApplyFailure {
   private boolean isTransient;
   private long retryPauseNanos;
 
-  /** A command can make the application's own I/O fail, for example with an invalid file name. */
+  /**
+   * Whether the command itself may have caused the transient error. A command can make the
+   * application's own I/O fail, for example with an invalid file name.
+   */
   private boolean mayBeCommand;
 
   ApplyFailure(NodeContext node) {
@@ -99,7 +106,10 @@ final class ApplyFailure {
         && (awaitsStateAt > 0 || stopped.index() > base);
   }
 
-  /** Rejects a request to skip the command at which a transient error has stopped this member. */
+  /**
+   * Rejects a request to skip the failed command if the cause was a transient error for which the
+   * command is not at fault. Returns whether the request was rejected.
+   */
   boolean rejectsSkip(ClientRequest request) {
     if (stopped == null
         || !isTransient
@@ -211,7 +221,10 @@ final class ApplyFailure {
             + " (docs/operations/poisoned-command.md)";
   }
 
-  /** Stops because the state machine's store can never be matched to this log. */
+  /**
+   * Stops applying because the state machine's store comes from an earlier epoch of the group, and
+   * this log can never be shown to contain the store's last entry.
+   */
   void storeNotProven(long index, UnprovenStoreException store) {
     NodeState state = node.state();
     needsOperator = true;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes committed entries to the state machine, as {@link ApplyRule} decides. A state machine that
  * throws may have applied part of a command, so it resumes only after its state has been restored.
- * Until then {@link ApplyFailure} holds the reason. Confined to the member's actor.
+ * Until then {@link ApplyFailure} records why it has stopped. Confined to the member's actor.
  */
 public final class Applying {
 
@@ -53,7 +53,8 @@ public final class Applying {
    */
   static final long MAX_QUEUED_BYTES = 1 << 20;
 
-  // These limits are low, because the next read has to wait until the entries are applied.
+  // The limits on the entries that commitLazilyTo leaves waiting. They are low, because the next
+  // read has to wait until those entries are applied.
   private static final int MAX_DEFERRED_ENTRIES = 32;
   private static final int MAX_DEFERRED_BYTES = 16 << 10;
 
@@ -87,12 +88,15 @@ public final class Applying {
   /** The index of the most recently restored state. */
   private long base;
 
-  /** The highest index that had been passed to the state machine before a rollback. */
+  /**
+   * The highest index that had been passed to the state machine before a rollback, in which the
+   * member restores its own snapshot and replays the log.
+   */
   private long indexBeforeRollback;
 
   /**
-   * The requests up to this index have been dealt with: each was passed to the state machine, or
-   * told that its command could not be applied.
+   * The requests up to this index have been dealt with. Each was either passed to the state
+   * machine, or answered with the outcome that its command could not be applied.
    */
   private long refused;
 
@@ -103,10 +107,13 @@ public final class Applying {
 
   private int version = 1;
 
-  /** Set while applying is paused until the state machine's store can be matched to the log. */
+  /**
+   * Non-null while applying is paused because the state machine's store comes from an earlier epoch
+   * of the group. The pause ends when the committed log is found to contain the store's last entry.
+   */
   private @Nullable UnprovenStoreException unproven;
 
-  /** Damage of the store that has not stopped this member; empty if there is none. */
+  /** Describes damage to the store that has not stopped this member; empty if there is none. */
   private String damage = "";
 
   private long damagedAt;
@@ -130,8 +137,8 @@ public final class Applying {
   }
 
   /**
-   * Sets the action with which a leader ends its lease before a rollback of the state. Null removes
-   * it.
+   * Sets the action that runs before a rollback of the state. A leader uses it to end its lease.
+   * Null removes the action.
    */
   public void beforeRollback(@Nullable Runnable action) {
     beforeRollback = action;
@@ -177,9 +184,9 @@ public final class Applying {
 
   /**
    * Called when a peer offers a verified snapshot that can replace a damaged store. The member
-   * stops applying now, because further commits of the store would compact entries that must be
-   * replayed after that snapshot. It does not stop before such an offer, because the stores of all
-   * members may be damaged, and the whole group would then stop.
+   * stops applying now, because further commits of the store would cause the log to drop entries
+   * that must be replayed on top of that snapshot. It does not stop before such an offer, because
+   * the stores of all members may be damaged, and the whole group would then stop.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -187,7 +194,9 @@ public final class Applying {
     }
   }
 
-  /** Returns whether this member is waiting for a snapshot, and this one is recent enough. */
+  /**
+   * Returns whether this member is waiting for a snapshot, and the given snapshot is recent enough.
+   */
   public boolean wants(SnapshotDescriptor snapshot) {
     long awaited = awaitsStateAt();
     return awaited > 0 && snapshot.index() >= awaited && !isDamaged();
@@ -359,7 +368,10 @@ public final class Applying {
     }
   }
 
-  /** Resumes from the store if it matches the log, and stops if it can never be matched. */
+  /**
+   * Resumes from the store if the committed log contains the store's last entry. Stops applying if
+   * that can never happen.
+   */
   private void verifyStore(UnprovenStoreException store, NodeState state) {
     SnapshotDescriptor proof = store.proof(state, base);
     if (proof != null) {
@@ -383,8 +395,8 @@ public final class Applying {
   /**
    * Returns the last index in the state machine's own store if it is above the commit index and
    * matches the log, and otherwise 0. A store contains only committed entries, so the leader may
-   * commit that index. It may have no other way to do so, if its majority depends on a follower
-   * that is waiting for a snapshot of this state.
+   * commit that index. The leader may have no other way to commit it, because its majority may
+   * depend on a follower that is waiting for a snapshot of this state.
    */
   public long committedByState() {
     RaftLog log = node.state().log();

@@ -9,9 +9,9 @@ import io.pekkoraft.role.context.NodeContext;
  * of its log.
  *
  * <p>Under constant load, the slowest member's disk is always behind, so its store could never
- * commit. While a commit is waiting, the member therefore applies only entries that are on its own
- * disk. This limit is lifted if a write takes one election timeout longer than the previous write,
- * because reads must continue when a disk is full or hangs.
+ * commit. While a commit of the store is waiting, the member therefore applies only entries that
+ * are on its own disk. This limit is lifted if a write takes one election timeout longer than the
+ * previous write, because reads must continue when a disk is full or hangs.
  */
 final class LogBeforeStore {
   private static final int SLOWEST_WRITE_ELECTION_TIMEOUTS = 10;
@@ -33,7 +33,8 @@ final class LogBeforeStore {
     if (index > durable && durable != seenDurableIndex) {
       long now = node.monotonicNanos();
       long timeout = node.settings().electionTimeoutNanos();
-      // A very old request was abandoned, so its age says nothing about the speed of the disk.
+      // The time since the previous commit request shows how long the last disk write took. A very
+      // old request is not used for this, because it must have been abandoned.
       boolean timedLastWrite =
           commitWaits && now - seenNanos < SLOWEST_WRITE_ELECTION_TIMEOUTS * timeout;
       patienceNanos = timeout + (timedLastWrite ? now - seenNanos : 0);
@@ -49,7 +50,10 @@ final class LogBeforeStore {
     return commitWaits;
   }
 
-  /** Stops holding back entries, until the disk has finished another write. */
+  /**
+   * Lifts the limit on applying entries. The limit can return after the disk has finished another
+   * write.
+   */
   void release() {
     patienceNanos = 0;
   }

@@ -40,8 +40,8 @@ final class LogLoader {
   }
 
   /**
-   * Returns the last index that is available now. Starts a read if no entry after {@code handed} is
-   * available.
+   * Returns the last index that can be passed to the state machine now. Starts a read if no entry
+   * is available after {@code handed}, the last index that was already passed to it.
    *
    * @param through the last index that is wanted
    */
@@ -72,7 +72,7 @@ final class LogLoader {
     return index <= end() ? loaded.get((int) (index - after - 1)) : node.state().log().entry(index);
   }
 
-  /** Accepts the result of a read. Returns false if another component requested it. */
+  /** Accepts the result of a read. Returns false if another component requested that read. */
   boolean read(LogRead read) {
     if (read.firstIndex() != pendingIndex) {
       return false;

@@ -12,9 +12,15 @@ import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Forwards;
 import org.jspecify.annotations.Nullable;
 
-/** Detects commands whose results on this member differ from those on the leader. */
+/**
+ * Detects commands whose results on this member differ from those on the leader. The member is
+ * <em>outvoted</em> if the leader then reports that a majority agrees on a different result.
+ */
 public final class ResultCheck {
-  /** For this many election timeouts, an outvoted member leaves an election to the others. */
+  /**
+   * An outvoted member does not stand for election until the leader has been silent for this many
+   * election timeouts.
+   */
   private static final int YIELD_ELECTION_TIMEOUTS = 4;
 
   private final NodeContext node;
@@ -56,7 +62,7 @@ public final class ResultCheck {
   /**
    * Compares the result hashes in a heartbeat with this member's own. The leader sends them to
    * locate the first difference. It also sends them after either member has restored a snapshot,
-   * because their cumulative hashes cannot be compared then.
+   * because the cumulative hashes of the two members cannot be compared then.
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();
@@ -69,12 +75,15 @@ public final class ResultCheck {
     }
     if (!Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features())) {
       found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
-    } else if (PeerCheck.namesBootId(header)) { // else the leader may assume outdated features
+    } else if (PeerCheck.namesBootId(header)) { // so the leader knows this run's features
       compareSingles(new LeaderResults(leader, heartbeat), 0);
     }
   }
 
-  /** Accepts the leader's verdict, unless the state has been restored since the difference. */
+  /**
+   * Accepts the leader's report of whether this member is outvoted. A report that it is outvoted is
+   * ignored if the state has been restored since the results differed.
+   */
   public void onVerdict(NodeId leader, Outvoted verdict) {
     if (verdict.majority().isEmpty()) {
       hashes.liftVerdict();
@@ -84,8 +93,8 @@ public final class ResultCheck {
   }
 
   /**
-   * Returns whether this member waits for another one to be elected. An outvoted member has to
-   * stand in the end, because it may be the only one that has the whole log.
+   * Returns whether this member waits for another one to be elected. An outvoted member must
+   * eventually stand for election itself, because it may be the only one that has the whole log.
    */
   public boolean yieldsElection() {
     long silentNanos = node.monotonicNanos() - node.contact().atNanos();

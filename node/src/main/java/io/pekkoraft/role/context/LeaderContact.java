@@ -29,8 +29,8 @@ public final class LeaderContact {
   }
 
   /**
-   * Refuses votes for this long after the start, because the member may have promised that to a
-   * leader before it restarted.
+   * Refuses votes for the given time after this member's start. Before it restarted, the member may
+   * have promised a leader not to vote for other candidates.
    */
   public void refuseVotesAfterStart(long stickyNanos) {
     earlierRunsUntilNanos = startNanos + stickyNanos;
@@ -112,7 +112,10 @@ public final class LeaderContact {
     transferId = handedOver;
   }
 
-  /** Returns the last index at which the log is known to match that of the most recent leader. */
+  /**
+   * Returns the last index at which this member's log is known to match the most recent leader's
+   * log.
+   */
   public long matchedIndex() {
     return matchedIndex;
   }

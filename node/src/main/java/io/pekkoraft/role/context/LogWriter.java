@@ -7,7 +7,8 @@ import java.util.Deque;
 
 /**
  * Writes recorded events to disk, and tracks which of them are durable. Only one write is in flight
- * at a time. Events that are recorded meanwhile form the next batch.
+ * at a time. Events that are recorded meanwhile form the next batch. Each batch has a sequence
+ * number, called its ticket.
  */
 final class LogWriter {
   private final NodePorts ports;
@@ -61,8 +62,8 @@ final class LogWriter {
   }
 
   /**
-   * Records that the log was truncated after this index. Completed and pending writes then no
-   * longer make any later index durable.
+   * Records that the log was truncated after this index. The removed entries no longer count as
+   * durable, even if a completed or pending write contains them.
    */
   void removedAbove(long index) {
     durableIndex = Math.min(durableIndex, index);
@@ -73,7 +74,7 @@ final class LogWriter {
   }
 
   /**
-   * Begins the next write, if there is something to write and the last one has ended.
+   * Begins the next write, if there is something to write and the previous write has ended.
    *
    * @return whether it began one
    */

@@ -199,9 +199,9 @@ public final class NodeContext {
   }
 
   /**
-   * Builds the header of a message to a peer. A reply uses the incarnation that the peer has just
-   * sent, rather than the one in the configuration. If this member lags, its configuration may omit
-   * the peer or list an older incarnation.
+   * Builds the header of a message to a peer. A reply is addressed to the incarnation named in the
+   * peer's message, rather than the one in the configuration. The reason is that a lagging member's
+   * configuration may omit the peer or list an older incarnation.
    */
   public Header headerTo(NodeId to, long bootId) {
     Member member = state.configuration().member(to);
@@ -281,8 +281,9 @@ public final class NodeContext {
   }
 
   /**
-   * A group with an autopilot never sleeps, because the autopilot needs heartbeats to track
-   * liveness.
+   * Returns whether the group may sleep, which means that it sends no heartbeats while it is idle.
+   * A group with an autopilot never sleeps, because the autopilot needs heartbeats to detect lost
+   * members.
    */
   public boolean maySleep() {
     return sleepAfterNanos() > 0 && settings.autopilot().equals(AutopilotSettings.OFF);
@@ -296,7 +297,10 @@ public final class NodeContext {
     ports.cancel(timer);
   }
 
-  /** Read the clock again for each decision, because the process may have been paused. */
+  /**
+   * Reads the monotonic clock. Callers must read it again for each decision, because the process
+   * may have been paused.
+   */
   public long monotonicNanos() {
     return ports.monotonicNanos();
   }
@@ -305,7 +309,10 @@ public final class NodeContext {
     return ports.random();
   }
 
-  /** Returns a positive id for a round or a transfer, which is unique until the member restarts. */
+  /**
+   * Returns a positive id for a round of requests, such as a pre-vote, or for a leadership
+   * transfer. The id is unique until the member restarts.
+   */
   public long nextRound() {
     return ++round;
   }
@@ -317,7 +324,7 @@ public final class NodeContext {
     return ports.version();
   }
 
-  /** Returns the newest version that this member may activate as leader. */
+  /** Returns the newest state machine version that this member may activate as leader. */
   public int allowedVersion() {
     return Math.min(ports.version(), ports.allowedVersion());
   }

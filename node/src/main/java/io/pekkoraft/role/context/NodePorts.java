@@ -47,19 +47,22 @@ public interface NodePorts {
   void heard(Envelope envelope, boolean accepted, long committedIndex);
 
   /**
-   * Returns whether the peer's process responds on a connection. If the result changes after this
-   * call, the member receives {@code ContactChanged}.
+   * Returns whether the transport has a connection on which the peer's process responds. If the
+   * result changes after this call, the member receives {@code ContactChanged}.
    */
   boolean isWatched(NodeId peer);
 
   /**
-   * Returns whether the member may start a pre-vote now. The groups of a process take turns. If the
-   * member has to wait, its election timer fires again when its turn comes, unless it arms or
-   * cancels that timer first.
+   * Returns whether the member may start a pre-vote now. The groups of a process take turns at
+   * holding elections. If the member has to wait, its election timer fires again when its turn
+   * comes, unless it arms or cancels that timer first.
    */
   boolean takeElectionTurn();
 
-  /** Returns whether this group takes turns at elections with many other groups of its process. */
+  /**
+   * Returns whether many groups in this process, including this one, take turns at holding
+   * elections.
+   */
   boolean hasManyElections();
 
   /** Returns how long the group must be idle before the leader puts it to sleep, or 0 for never. */
@@ -92,8 +95,8 @@ public interface NodePorts {
   }
 
   /**
-   * Stores the descriptor of a durable snapshot, and deletes the batches and snapshot files that it
-   * supersedes. Best effort.
+   * Stores the descriptor of a durable snapshot, and deletes the batches and snapshot files that
+   * the snapshot supersedes. This is done on a best-effort basis.
    */
   void compact(SnapshotDescriptor snapshot, Kept kept);
 
@@ -104,8 +107,8 @@ public interface NodePorts {
   void readLog(long firstIndex, long maxBytes);
 
   /**
-   * Reports the log's heap usage, and returns its share of the budget that all groups of the
-   * process use. The share is positive, but may be less than the current usage.
+   * Reports the log's heap usage, and returns this log's share of the heap budget. All groups of
+   * the process share that budget. The share is positive, but may be less than the current usage.
    *
    * @param multiple the factor by which the budget is enlarged for this calculation
    */
@@ -193,8 +196,8 @@ public interface NodePorts {
   void hurrySnapshots(long forNanos);
 
   /**
-   * Returns the total bytes of captured state written so far. Growth shows that a snapshot is
-   * making progress.
+   * Returns how many bytes of the state have been written to snapshots so far. A growing number
+   * shows that a snapshot is making progress.
    */
   long capturedBytesWritten();
 
@@ -231,7 +234,7 @@ public interface NodePorts {
    */
   void leading(@Nullable Leadership leadership);
 
-  /** Returns the view of this member's leadership that is published within its process. */
+  /** Returns a read-only view of this member's leadership, for other code in the same process. */
   Leadership shown(Leadership own);
 
   RequestTracer tracer();

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Buffers outgoing messages until their handler has returned. A message that promises durability
- * waits longer, until all events recorded before it are on disk (Raft, Figure 2: "updated on stable
- * storage before responding"). It is dropped if a new term or a truncation makes it obsolete.
+ * Buffers outgoing messages until their handler has returned. A message that reports stored state,
+ * such as a vote or an acknowledgement, waits longer, until all events recorded before it are on
+ * disk (Raft, Figure 2: "updated on stable storage before responding"). It is dropped if a new term
+ * or a truncation makes it obsolete.
  */
 final class Outbox {
   private record Held(long ticket, Envelope envelope) {}
@@ -21,8 +22,8 @@ final class Outbox {
   private final List<Envelope> ready = new ArrayList<>();
 
   /**
-   * @param recordedTicket the batch that holds the newest recorded event
-   * @param durableTicket the newest batch that is durable
+   * @param recordedTicket the number of the write batch that holds the newest recorded event
+   * @param durableTicket the number of the newest write batch that is durable
    */
   void add(Envelope envelope, long recordedTicket, long durableTicket) {
     if (envelope.message().promises() && recordedTicket > durableTicket) {

@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  * number that identifies one run of a process.
  *
  * <p>Boot ids are unordered, so a late message from an earlier run looks like a restart. Such a
- * message is accepted: its term, round and promises are checked as usual, and the next message from
- * the current run corrects the address. Rejecting a boot id permanently would be a guess, and a
- * wrong guess would exclude the peer until its next restart. {@code DuplicateProcesses} detects two
- * processes that run at the same time.
+ * message is accepted, and its content passes through the usual checks. The next message from the
+ * current run then corrects the stored boot id. Rejecting a boot id permanently would be a guess,
+ * and a wrong guess would exclude the peer until its next restart. {@code DuplicateProcesses}
+ * detects two processes that run at the same time.
  */
 public final class PeerBootIds {
-  /** Larger than any group. It bounds the memory that senders outside the group can use. */
+  /**
+   * The number of peers to remember, which exceeds the size of any group. It bounds the memory that
+   * senders outside the group can use.
+   */
   private static final int MAX_PEERS = 64;
 
   /** The number of runs to remember for each peer. Late messages come only from the last few. */
@@ -100,8 +103,8 @@ public final class PeerBootIds {
   }
 
   /**
-   * Returns the incarnation from the peer's latest message or else its introduction, or 0 if it is
-   * unknown.
+   * Returns the incarnation in the peer's latest message. If there was no message, returns the
+   * incarnation that was passed to {@link #introduced}, or 0 if there is none.
    */
   public long incarnationOf(NodeId id) {
     Peer peer = peers.get(id);
@@ -109,7 +112,8 @@ public final class PeerBootIds {
   }
 
   /**
-   * Records that the peer's current run has reported its start number (see {@code StaleDiskCheck}).
+   * Records that the peer's current run has reported its start number. That number grows with each
+   * start of the peer (see {@code StaleDiskCheck}).
    */
   public void numbered(NodeId id) {
     Peer peer = peers.get(id);

@@ -4,7 +4,7 @@ import io.pekkoraft.log.NodeId;
 
 /**
  * Signals that two processes ran with this member's id, on copies of one data directory. The group
- * has kept the process that it knew first, so this process is excluded permanently.
+ * has kept the other process, because it saw that one first. This process is excluded permanently.
  */
 public final class DuplicateProcessException extends RuntimeException {
   private static final long serialVersionUID = 1L;

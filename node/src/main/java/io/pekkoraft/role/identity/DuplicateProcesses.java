@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Their votes and acknowledgements may conflict, so the id is then <em>in doubt</em>, and neither
  * process counts towards a majority. The leader stops the process that appeared later.
  *
- * <p>A late message from an earlier run looks like a second process. So a member that sees two boot
- * ids of a peer in quick succession reports them to all members, which forward the report to that
- * peer. Each process that receives the report confirms that it is still running after the other
- * boot id appeared. If both processes confirm this, they run concurrently, because reordered
- * messages cannot produce both confirmations.
+ * <p>A late message from an earlier run looks like a second process. To tell the two cases apart, a
+ * member that sees two boot ids of a peer in quick succession reports them to all members, which
+ * forward the report to that peer. Each process that receives the report confirms that it is still
+ * running after the other boot id appeared. If both processes confirm this, they run concurrently,
+ * because reordered messages cannot produce both confirmations.
  *
  * <p>The doubt ends when enough members have heard from only one of the processes for some time.
- * They are enough if the other process could not form a majority without them. Fewer members prove
- * nothing, because the other process may be running beyond a network partition.
+ * There are enough such members if the other process could not form a majority without them. Fewer
+ * members prove nothing, because the other process may be running beyond a network partition.
  */
 public final class DuplicateProcesses {
   /** A process counts as stopped after this many election timeouts of silence. */
@@ -64,8 +64,8 @@ public final class DuplicateProcesses {
   private boolean leads;
 
   /**
-   * @param onOutlived called for each peer that trusts this process again after its duplicate has
-   *     stopped
+   * @param onOutlived called for each peer that trusts this process again after a duplicate of this
+   *     process has stopped
    */
   DuplicateProcesses(NodeContext node, PeerBootIds bootIds, Consumer<NodeId> onOutlived) {
     this.node = node;
@@ -130,9 +130,9 @@ public final class DuplicateProcesses {
   }
 
   /**
-   * Handles a message with a peer's id from an unexpected address, by probing the known process. If
-   * that process stays silent, the peer may have moved. If it replies, the new process is a
-   * duplicate.
+   * Handles a message that carries a peer's id but comes from an unexpected address. This method
+   * probes the process that is already known under that id. If that process stays silent, the peer
+   * may have moved. If it replies, the new process is a duplicate.
    *
    * @return the reply to the new process, or null
    */
@@ -188,7 +188,7 @@ public final class DuplicateProcesses {
     KnownBootIds known = known(peer);
     known.recordReport(from, heard.lives(), now);
     if (known.isDoubted() || (heard.doubted() && heard.lives().size() > 1)) {
-      known.end(heard.ending()); // a report that arrives after the doubt has ended stops no process
+      known.end(heard.ending()); // a late report about an ended doubt must not stop a process
     }
     if (heard.lives().size() > 1) {
       LivesHeard passedOn =
@@ -320,7 +320,10 @@ public final class DuplicateProcesses {
 
   // --- reports about this member's own id
 
-  /** Returns whether the group has chosen another process with this member's id. */
+  /**
+   * Returns whether this process must stop, because the group has chosen to keep another process
+   * with this member's id.
+   */
   public boolean mustStop() {
     return mustStop;
   }

@@ -48,8 +48,8 @@ final class KnownBootIds {
   /**
    * Records that a message with this boot id has arrived.
    *
-   * @param silentNanos after this much silence, the boot id is treated as newly seen, unless its
-   *     run is known to have been alive after another had started
+   * @param silentNanos the length of silence after which the boot id is treated as newly seen. This
+   *     does not apply to a run that is known to have been alive after another run had started
    */
   void heard(long bootId, long nowNanos, long silentNanos) {
     Run known = bootIds.get(bootId);
@@ -99,7 +99,7 @@ final class KnownBootIds {
   }
 
   /**
-   * Returns the boot id that appeared later among two overlapping runs, or {@link
+   * Finds two overlapping runs, and returns the boot id that appeared later, or {@link
    * Header#UNKNOWN_LIFE} if no runs overlap.
    */
   long laterOfTwo(long nowNanos, long withinNanos, long maxDelayNanos) {
@@ -138,7 +138,7 @@ final class KnownBootIds {
         .toList();
   }
 
-  // --- whether the id is in doubt
+  // --- whether the id is in doubt, which means that two processes may be using it
 
   boolean isDoubted() {
     return doubted;
@@ -149,8 +149,8 @@ final class KnownBootIds {
   }
 
   /**
-   * Returns the boot id that must stop permanently, or {@link Header#UNKNOWN_LIFE} if that is
-   * undecided.
+   * Returns the boot id of the run that must stop permanently, or {@link Header#UNKNOWN_LIFE} if
+   * that is undecided.
    */
   long ending() {
     return ending;

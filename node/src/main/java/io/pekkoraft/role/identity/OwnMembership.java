@@ -37,7 +37,7 @@ public final class OwnMembership {
 
   /**
    * Returns whether this node was told of its removal, and has no newer configuration in its log or
-   * snapshot. A node that was admitted again has a newer one.
+   * snapshot. A node that was admitted again has such a newer configuration.
    */
   public boolean isRemoved() {
     SnapshotDescriptor snapshot = node.state().snapshot();

@@ -99,8 +99,8 @@ public final class PeerCheck {
   }
 
   /**
-   * Handles a message with a member's id from an unexpected address. It is used only to detect
-   * duplicates.
+   * Handles a message that carries a member's id but comes from an unexpected address. The message
+   * is used only to detect duplicate processes.
    */
   public void saidElsewhere(NodeCommand.SaidElsewhere said) {
     Header header = said.header();
@@ -125,8 +125,8 @@ public final class PeerCheck {
 
   /**
    * Returns whether this member knows the peer's current start number (see {@link StaleDiskCheck}).
-   * The peer's acknowledgements count only then, because the number is needed to detect a later
-   * restart on an old copy of its disk.
+   * The peer's acknowledgements count only if the number is known. Without it, this member could
+   * not detect that the peer later restarts on an old copy of its disk.
    */
   public boolean knowsStartOf(NodeId peer) {
     return bootIds.isNumbered(peer);
@@ -147,7 +147,10 @@ public final class PeerCheck {
     bootIds.introduced(peer, bootIds.incarnationOf(peer), members);
   }
 
-  /** Accepts a member that the leader has named, even if its own introduction has not arrived. */
+  /**
+   * Accepts messages from a member that the leader has named as a source of snapshots, even if that
+   * member has not yet introduced itself (see {@link #introduceTo}).
+   */
   public void vouchedFor(NodeId member, long incarnation) {
     NodeState state = node.state();
     if (!state.configuration().has(member, incarnation)

@@ -14,9 +14,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects that this member has started on an old copy of its disk. After a start it greets its
- * peers, and each replies with its record of the member's earlier runs. A disk that is behind such
- * a record is stale.
+ * Detects that this member has started on an old copy of its disk. After a start the member
+ * contacts its peers, and each peer replies with its record of the member's earlier runs. A disk
+ * that is behind such a record is stale.
  *
  * <p>Each start has a number. The member stores the number once a peer's reply has shown no
  * problem, and then the peers store it too. So a stale disk is detected even after all members have
@@ -27,8 +27,8 @@ import java.util.Set;
  * If no duplicate is found, the member is dismissed from the group.
  *
  * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that
- * run. Recording starts in the log would close the gap, but every snapshot would have to carry
- * them.
+ * run. The gap would be closed if each start were recorded in the log, but then every snapshot
+ * would have to carry those records.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -72,8 +72,8 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Announces this start to all peers, unless it is the member's first. This also reveals a
-   * duplicate process sooner.
+   * Announces this start to all peers, unless it is the member's first start. The announcement also
+   * reveals a duplicate process sooner.
    */
   public void greetAll() {
     if (!fresh) {
@@ -95,7 +95,7 @@ public final class StaleDiskCheck {
     return mustAsk && node.state().configuration().has(peer, bootIds.incarnationOf(peer));
   }
 
-  /** Tells a restarted peer how much its earlier runs have acknowledged. */
+  /** Tells a restarted peer how much of the log its earlier runs have acknowledged. */
   public void remind(NodeId peer) {
     NodeState state = node.state();
     LogPosition committed = state.committed();
@@ -110,7 +110,10 @@ public final class StaleDiskCheck {
             startOnDisk()));
   }
 
-  /** Handles a peer's report of its own start number, and of this member's earlier runs. */
+  /**
+   * Handles a peer's reply, which contains the peer's start number and its record of this member's
+   * earlier runs.
+   */
   public void onAcknowledged(NodeId from, Acknowledged known) {
     node.state().heardCommitted(known.committed());
     recordStartOf(from, known.ownStart());
@@ -131,7 +134,8 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Only a peer's first reply counts, because a later one may describe a duplicate of this process.
+   * Compares this member's disk with a peer's record of its earlier runs. Only the peer's first
+   * reply counts, because a later one may describe a duplicate of this process.
    */
   private void compare(NodeId from, Acknowledged known) {
     if (outlives) {
@@ -167,9 +171,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Handles the leader's request for the start number. A member has none in its first run, and is
-   * asked only after another process has used its id. It then takes a number, because its
-   * acknowledgements would otherwise never count again.
+   * Handles the leader's request for the start number. A member has no start number in its first
+   * run. In that run, the leader asks for one only if another process has used the member's id. The
+   * member then chooses a number, because its acknowledgements would otherwise never count again.
    */
   public void askedByLeader(NodeId leader) {
     long now = node.monotonicNanos();

@@ -8,16 +8,16 @@ import io.pekkoraft.role.context.NodeContext;
  *
  * <ul>
  *   <li>A pre-vote is granted after its round has expired.
- *   <li>An election times out with votes missing, and the next pre-vote is won at once. The voters
- *       are reachable, so a disk was too slow. The late vote itself never arrives, because the next
- *       term cancels a vote that is still being written.
+ *   <li>An election times out with votes missing, and the next pre-vote is won at once. This shows
+ *       that the voters are reachable, so a voter's disk must have been too slow. The late vote
+ *       itself never arrives, because the next term cancels a vote that is still being written.
  * </ul>
  *
- * <p>Both cases require a reply, so a long outage does not delay the election that follows it. The
- * length is reset when a leader is known.
+ * <p>In both cases a peer has replied. So the rounds do not grow during a long outage, and the
+ * election after the outage is not delayed. The length is reset when a leader is known.
  *
- * <p>These times affect only liveness. A late grant is still ignored, and neither leader stickiness
- * nor leases depend on them.
+ * <p>The length of a round affects only liveness. A pre-vote that is granted late still does not
+ * count, and neither leader stickiness nor leases depend on the length.
  */
 public final class ElectionRounds {
   private static final int LONGEST_TIMEOUTS = 8;
@@ -28,7 +28,10 @@ public final class ElectionRounds {
   /** The newest round of pre-votes that has expired. */
   private long expiredRound;
 
-  /** Rounds up to this one began with a different length, so their late grants are ignored. */
+  /**
+   * The last round that began before the length changed. A late grant for this round or an earlier
+   * one does not double the length again.
+   */
   private long outdatedRound;
 
   private boolean wereVotesOverdue;
@@ -55,7 +58,7 @@ public final class ElectionRounds {
     wereVotesOverdue = false;
   }
 
-  /** Called for each grant, in any role. */
+  /** Called for each pre-vote that a peer grants, whatever this member's role is by then. */
   public void preVoteGranted(long round) {
     if (round > outdatedRound && round <= expiredRound) {
       lengthen();
@@ -90,7 +93,8 @@ public final class ElectionRounds {
 
   /**
    * Returns the minimum time that a new leader waits for its first heartbeat replies. It is twice
-   * the duration of the pre-vote and election, because a short round may have been won by luck.
+   * the time that the pre-vote and the election took. The length of a round is not used, because a
+   * round that is too short for the network may have been won by luck.
    */
   public long firstAnswersNanos() {
     long tookNanos = node.monotonicNanos() - attemptBeganNanos;

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 
 /**
  * A follower's election timer (Raft 5.2). Messages from the leader do not restart the timer, but
- * only record their arrival time. When the timer fires, the follower waits for any {@link
- * #leftNanos}, and then for any {@link #extraNanos}.
+ * only record their arrival time. When the timer fires, the follower waits for the rest of the
+ * timeout ({@link #leftNanos}), if there is any. After that it may wait longer still ({@link
+ * #extraNanos}).
  */
 public final class ElectionTimer {
   private final NodeContext node;
@@ -23,7 +24,10 @@ public final class ElectionTimer {
   private long timeoutNanos;
   private long waitingSinceNanos;
 
-  /** Whether this follower has heard a leader, and its connection has not closed since. */
+  /**
+   * Whether this follower has heard a leader, and the connection to that leader has not closed
+   * since.
+   */
   private boolean hasLeader;
 
   /**
@@ -76,13 +80,14 @@ public final class ElectionTimer {
 
   /**
    * Shortens the timeout after the connection to the leader has closed. Leader stickiness still
-   * applies, but the random part is replaced: the members stand one after another, in the order of
-   * the configuration. A small margin allows for peers that heard from the leader slightly later.
+   * applies, but the random part of the timeout is replaced by a fixed delay. So the members stand
+   * for election one after another, in the order in which the configuration lists them. A small
+   * margin allows for peers that heard from the leader slightly later.
    */
   public void leaderMayBeDead(NodeId leader) {
     long base = node.settings().electionTimeoutNanos();
     int turn = node.state().configuration().others(leader).indexOf(node.self());
-    hasLeader = false; // Another process may soon answer at its address.
+    hasLeader = false; // Another process may soon answer at the leader's address.
     waitingSinceNanos = node.contact().atNanos();
     timeoutNanos = base + Math.min(base, base / 20 + turn * base / 10);
     node.arm(Timeout.ELECTION, timeoutNanos - (node.monotonicNanos() - waitingSinceNanos));
@@ -136,8 +141,9 @@ public final class ElectionTimer {
   }
 
   /**
-   * Returns how long the leader may be silent. This grows with the leader's election timeout,
-   * because a shorter time could expire between two of its heartbeats.
+   * Returns how long the leader may be silent. The time is extended if the leader's election
+   * timeout is longer than this member's. Otherwise it could expire between two of the leader's
+   * heartbeats.
    */
   private long patienceNanos() {
     return timeoutNanos + stickiness.nanos() - node.settings().electionTimeoutNanos();

@@ -13,8 +13,10 @@ import java.util.Map;
  * election timeout, or the leader's if that is longer. The two can differ during a rolling change
  * of the settings.
  *
- * <p>Leases depend on this promise, so it must survive a restart: a duration is promised only once
- * it is on disk. A shorter duration is stored only after all longer promises have expired.
+ * <p>In its replies, the member promises the leader to refuse votes for that duration. Leases
+ * depend on this promise, so it must survive a restart. The member therefore promises a duration
+ * only once it is stored on disk. It replaces the stored duration with a shorter one only after all
+ * longer promises have expired.
  */
 public final class LeaderStickiness {
   /** Caps the timeout that a leader announces, because a wrong value would be stored on disk. */
@@ -59,12 +61,18 @@ public final class LeaderStickiness {
             : Math.max(ownNanos, Math.min(electionTimeoutNanos, LONGEST_NANOS)));
   }
 
-  /** Returns, for each leader, the differing election timeout for which an alarm was raised. */
+  /**
+   * Returns the election timeout of each leader for which an alarm was raised because its timeout
+   * differs from this member's.
+   */
   public Map<NodeId, Long> reportedTimeouts() {
     return Collections.unmodifiableMap(alarmed);
   }
 
-  /** Called after recovery, because promises from before the restart still apply. */
+  /**
+   * Refuses votes after a restart, because promises from before the restart still apply. Called
+   * when the member has read its log.
+   */
   public void recovered() {
     node.contact().refuseVotesAfterStart(Math.max(ownNanos, recordedNanos()));
   }

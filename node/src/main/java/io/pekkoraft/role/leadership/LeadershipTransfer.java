@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a leadership transfer (thesis 3.10), which starts on request or because the
- * leader cannot continue. Client requests wait in {@link HeldRequests} meanwhile.
+ * The leader's side of a leadership transfer (thesis 3.10), which starts on request or because this
+ * member can no longer work as the leader. Client requests wait in {@link HeldRequests} meanwhile.
  */
 public final class LeadershipTransfer {
   private final NodeContext node;
@@ -135,7 +135,7 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * Starts a transfer to the best prepared voter.
+   * Starts a transfer to the eligible voter whose log is most up to date.
    *
    * @param among selects the eligible voters
    * @return false if none of them can take over
@@ -156,7 +156,10 @@ public final class LeadershipTransfer {
     asked.replyTo().accept(new TransferOutcome.Refused(reason));
   }
 
-  /** Ends the lease first, because the transfer's messages let voters ignore leader stickiness. */
+  /**
+   * Begins the transfer. The leader's lease is ended first, because the transfer's messages let
+   * voters ignore leader stickiness.
+   */
   private void begin(NodeId target, long endNanos) {
     leadership.end();
     long id = node.nextRound();

@@ -31,7 +31,8 @@ final class LeaseProof {
   /**
    * Records a voter's promise.
    *
-   * @param sentNanos the send time of the acknowledged message; ignored if it precedes the election
+   * @param sentNanos the send time of the message that the voter has acknowledged. The promise is
+   *     ignored if that message was sent before this leader was elected
    * @param stickyNanos how long the voter refuses other candidates after receiving that message
    */
   void promised(NodeId from, long sentNanos, long stickyNanos) {
@@ -47,7 +48,10 @@ final class LeaseProof {
         sentNanos, stickyNanos, settings.electionTimeoutNanos(), settings.driftBound());
   }
 
-  /** Returns the highest {@link LeaderLease#provenNanos} that a majority has reached. */
+  /**
+   * Returns the latest start of the leader's lease that the promises of a majority support. See
+   * {@link LeaderLease#provenNanos}.
+   */
   long quorumProvenNanos() {
     long own = proven(node.monotonicNanos(), stickiness.promisedNanos());
     return node.state()

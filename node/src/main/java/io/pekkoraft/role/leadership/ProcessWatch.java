@@ -6,10 +6,11 @@ import io.pekkoraft.message.Resignation;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Failure detection for groups that may sleep. They rely on the transport to detect a lost process,
- * even while they are awake. If a member is silent although its process responds, its messages are
- * probably queued, as happens when many groups wake together. An election would lengthen that
- * queue, so the leader and its followers wait for ten election timeouts instead of one.
+ * Failure detection for groups that may sleep, which means that they send no heartbeats while they
+ * are idle. Such groups rely on the transport to detect a lost process, even while they are awake.
+ * If a member is silent although its process responds, its messages are probably queued, as happens
+ * when many groups wake together. An election would lengthen that queue, so the leader and its
+ * followers wait for ten election timeouts instead of one.
  *
  * <p>This wait affects only liveness. It extends neither leader stickiness nor any lease.
  */
@@ -27,8 +28,8 @@ public final class ProcessWatch {
   }
 
   /**
-   * Tells the followers that this member has stepped down, which the transport cannot detect. The
-   * message is sent at once, because this member may be about to fail or stop.
+   * Tells the followers that this member has stepped down, because the transport cannot detect
+   * that. The message is sent at once, because this member may be about to fail or stop.
    */
   public static void resign(NodeContext node) {
     for (NodeId other : node.state().configuration().others(node.self())) {

@@ -29,12 +29,16 @@ public final class PublishedLeadership {
 
   private @Nullable Leadership leadership;
 
-  /** The applied index before a rollback. The lease stays withdrawn until it is reached again. */
+  /**
+   * The applied index before a rollback of the state. The lease stays withdrawn until the state
+   * machine reaches this index again.
+   */
   private long seenIndex;
 
   /**
    * @param byTransfer whether a leadership transfer triggered the election
-   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
+   * @param earlierLeasesNanos how long the leases that were granted under earlier leaders may
+   *     remain valid
    */
   public PublishedLeadership(
       NodeContext node,
@@ -60,9 +64,9 @@ public final class PublishedLeadership {
   }
 
   /**
-   * Extends or publishes the lease. After an aborted transfer, a majority must first acknowledge a
-   * later message, because voters that have not seen the abort could still elect the transfer's
-   * target.
+   * Extends or publishes the lease. After an aborted leadership transfer, a majority must first
+   * acknowledge a message that was sent after the abort, because voters that have not seen the
+   * abort could still elect the transfer's target.
    */
   public void prove() {
     long provenNanos = proof.quorumProvenNanos();
@@ -91,7 +95,10 @@ public final class PublishedLeadership {
     return leadership != null && leadership.holds(node.monotonicNanos());
   }
 
-  /** Returns how long leases that depend on this leader or an earlier one may remain valid. */
+  /**
+   * Returns how long the leases that were granted under this leader or an earlier one may remain
+   * valid.
+   */
   long leasesNanos() {
     boolean earlierOnesAreOver = node.monotonicNanos() - electedNanos >= earlierLeasesNanos;
     long own = node.settings().electionTimeoutNanos();

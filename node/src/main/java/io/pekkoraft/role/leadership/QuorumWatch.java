@@ -6,10 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures how long a leader has had no reply from a majority (thesis 6.2). It counts <em>running
- * time</em>, in which the gap between two heartbeat ticks is capped at two intervals. Because of
- * the cap, a leader whose process was paused has time to read its queued replies. Late ticks still
- * count, so an isolated leader steps down even if its timer is always a little late.
+ * Measures how long a leader has had no reply from a majority (thesis 6.2). It measures <em>running
+ * time</em>, which is the sum of the gaps between heartbeat ticks. Each gap is capped at two
+ * heartbeat intervals. Because of the cap, a leader whose process was paused has time to read its
+ * queued replies. Late ticks still count, so an isolated leader steps down even if its timer is
+ * always a little late.
  *
  * <p>Leases do not depend on this class. They use the send times of acknowledged messages.
  */
@@ -50,7 +51,10 @@ public final class QuorumWatch {
     beatAtNanos = now;
   }
 
-  /** Excludes the time asleep from the running time. */
+  /**
+   * Called when the leader of an idle group wakes. The time that it slept does not count as running
+   * time.
+   */
   public void resume() {
     beatAtNanos = node.monotonicNanos();
   }

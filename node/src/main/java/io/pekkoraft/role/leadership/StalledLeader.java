@@ -25,8 +25,8 @@ final class StalledLeader {
   private @Nullable Long triedNanos;
 
   /**
-   * The last log index when the state was found damaged or outvoted, or 0. A successor must have
-   * applied it.
+   * The last log index at the time when this leader found that its store is damaged or that its
+   * results differ from a majority's; otherwise 0. A successor must have applied this index.
    */
   private long damageSeenAt;
 
@@ -83,8 +83,9 @@ final class StalledLeader {
   }
 
   /**
-   * Transfers the leadership because this member is outvoted, or has to replace its damaged store.
-   * Only a follower can fetch a snapshot from a voter.
+   * Transfers the leadership because this member's results differ from a majority's, or because its
+   * store is damaged. Its state has to be replaced, and only a follower can fetch a snapshot from a
+   * voter.
    */
   private void makeWayForRepair() {
     if (damageSeenAt == 0) {

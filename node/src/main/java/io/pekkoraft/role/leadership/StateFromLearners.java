@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * Lets a leader whose state machine has failed fetch a snapshot from a learner. Normally {@link
  * StalledLeader} transfers the leadership to a voter with a working state machine. That is
- * impossible if only learners have one, because a learner cannot lead.
+ * impossible if only learners have a working state machine, because a learner cannot lead.
  */
 public final class StateFromLearners {
   private final NodeContext node;

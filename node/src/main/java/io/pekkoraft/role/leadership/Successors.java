@@ -31,8 +31,8 @@ final class Successors {
   }
 
   /**
-   * Returns the eligible voter with the highest match index, or null. The most recent reply breaks
-   * a tie.
+   * Returns the eligible voter with the highest match index, or null. In a tie, the voter that has
+   * acknowledged the most recent message is chosen.
    *
    * @param appliedIndex the minimum index that the voter must have applied
    */
@@ -89,8 +89,8 @@ final class Successors {
   }
 
   /**
-   * Returns whether a majority without this member could store its votes within an election
-   * timeout.
+   * Returns whether enough other voters to form a majority could store their votes within an
+   * election timeout.
    */
   boolean writeInTime() {
     return node.state().configuration().isMajority(this::writesInTime);

@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes and reports the decisions of {@link AutopilotRule} while this member is the leader. Its
- * record of past leadership transfers is kept across terms.
+ * Executes and reports the automatic changes of members and leadership that {@link AutopilotRule}
+ * decides on. It acts only while this member is the leader, but keeps its record of past leadership
+ * transfers across terms.
  */
 public final class Autopilot {
   private final NodeContext node;
@@ -33,10 +34,13 @@ public final class Autopilot {
 
   private int voters;
 
-  /** When the number of voters last changed, in {@link PeerLiveness#ranNanos} time. */
+  /**
+   * When the number of voters last changed, measured in the leader's running time ({@link
+   * PeerLiveness#ranNanos}).
+   */
   private long votersSinceNanos;
 
-  /** The number of transfers to one member, and the time of the latest. */
+  /** The number of leadership transfers to one member, and the time of the latest transfer. */
   private record HandedOver(int times, long atNanos) {}
 
   public Autopilot(NodeContext node) {
@@ -136,8 +140,8 @@ public final class Autopilot {
   }
 
   /**
-   * Describes the current obstacle, or else the last action. The result is empty if there is
-   * neither.
+   * Describes why a needed change is blocked. If none is blocked, describes the last action, or
+   * returns an empty string if there was none.
    */
   public String decision() {
     return obstacle == null ? lastAction : obstacle.reason();

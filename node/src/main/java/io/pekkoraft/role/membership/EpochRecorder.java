@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the group's epoch to the log, once the replicated state needs it and all members support
- * that entry. The epoch is needed to build the ids of effects, and after the session table has
- * refused a request. The entry is written as late as possible, because older releases cannot read
- * it, so it rules out a downgrade. The exception is {@link #openingEntry}. An instance lasts for
- * one term.
+ * that entry. The state needs the epoch to build the ids of effects. It also needs the epoch once
+ * the session table has refused a request. Older releases cannot read the entry, so it rules out a
+ * downgrade. It is therefore written as late as possible, except in a restored or recovered group
+ * (see {@link #openingEntry}). An instance lasts for one term.
  */
 public final class EpochRecorder {
 
@@ -31,7 +31,10 @@ public final class EpochRecorder {
   private final PeerLiveness liveness;
   private final long electedNanos;
 
-  /** Whether the log ended with the entry of a restore or recovery when this term began. */
+  /**
+   * Whether this is the first leader since a restore or recovery. In that case, the last entry at
+   * the start of this term is the one that the restore or recovery wrote.
+   */
   private final boolean opensEpoch;
 
   /** Effects before this index may already have run, so their ids must not change. */
@@ -57,10 +60,11 @@ public final class EpochRecorder {
   }
 
   /**
-   * Returns the payload with which the first leader of a restored or recovered group records the
-   * epoch before any command, or null if none is due. Indexes repeat in such a group, so no effect
-   * may get an id without the epoch. A later leader could not add it, because the effect may
-   * already have run. The library's own groups have no effects.
+   * Returns the payload of the epoch entry that opens this term, or null if no such entry is due.
+   * The first leader of a restored or recovered group writes this entry before any command. Log
+   * indexes repeat in such a group, so the id of every effect must include the epoch. A later
+   * leader could not add the epoch to an id, because the effect may already have run. The library's
+   * own groups need no such entry, because they have no effects.
    */
   public byte @Nullable [] openingEntry() {
     boolean isDue =
@@ -119,12 +123,18 @@ public final class EpochRecorder {
         : node.isUnderstoodBy(member.id(), Feature.EPOCHS) && (hasEpoch || runs(member.id()));
   }
 
-  /** A silent member does not count, because it may return with an older release. */
+  /**
+   * Returns whether the member replies and has reported its version. A silent member's support for
+   * epochs does not count, because it may return with an older release.
+   */
   private boolean runs(NodeId member) {
     return liveness.answers(member) && replication.version(member) != 0;
   }
 
-  /** A member that has not answered this leader yet is given an election timeout to do so. */
+  /**
+   * Returns whether the member supports epochs, or may still report that it does. A member that has
+   * not answered this leader yet is given an election timeout to answer.
+   */
   private boolean mayUnderstand(Member member) {
     return understands(member)
         || (!member.id().equals(node.self())

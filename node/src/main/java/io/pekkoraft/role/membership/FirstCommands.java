@@ -14,18 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds back the first commands of a new group until the newest state machine version that all
- * members support is active. Every log begins with version 1, which may have bugs that later
- * versions fix. A group that already has commands never waits, or it would stall whenever a rolling
- * upgrade takes a member down.
+ * Holds back the first commands of a new group until the leader has activated the newest state
+ * machine version that all members support. Every log begins with version 1, which may have bugs
+ * that later versions fix. A group that already has commands never waits, or it would stall
+ * whenever a rolling upgrade takes a member down.
  *
  * <p>This class only delays commands, and leaves the choice of the version to {@link
  * VersionUpgrade}. An instance lasts for one term.
  */
 public final class FirstCommands {
   /**
-   * How many election timeouts a leader waits for members to report their versions. This must be
-   * well below the request timeouts, because those members may be down.
+   * How many election timeouts a leader waits for members to report their versions. The wait must
+   * be well below the request timeouts, because a member may be down and never report.
    */
   private static final int PATIENCE_TIMEOUTS = 4;
 

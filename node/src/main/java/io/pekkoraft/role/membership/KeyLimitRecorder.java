@@ -11,12 +11,12 @@ import io.pekkoraft.role.replication.Replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this leader's limit on idempotency keys to the log. Members take the limit from the log
- * and never from their own settings, so they all refuse the same commands.
+ * Writes this leader's size limit for the table of idempotency keys to the log. Members take the
+ * limit from the log and never from their own settings, so they all refuse the same commands.
  *
  * <p>Release 0.3.0 cannot read such an entry, so the first one is postponed until the key table is
- * a quarter full. All members must support the entry, including witnesses, because they receive
- * short entries with their payload. An instance lasts for one term.
+ * a quarter full. The entry is written only if all members, including witnesses, support it. An
+ * instance lasts for one term.
  */
 public final class KeyLimitRecorder {
   private static final int USED_PART = 4;
@@ -60,7 +60,10 @@ public final class KeyLimitRecorder {
         : node.isUnderstoodBy(member.id(), Feature.KEY_LIMIT) && (room.isNamed() || runs(member));
   }
 
-  /** A silent member does not count, because it may return with an older release. */
+  /**
+   * Returns whether the member replies and has reported its version. A silent member's support for
+   * the entry does not count, because it may return with an older release.
+   */
   private boolean runs(Member member) {
     return liveness.answers(member.id()) && replication.version(member.id()) != 0;
   }

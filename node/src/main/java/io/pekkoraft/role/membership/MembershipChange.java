@@ -48,7 +48,7 @@ public final class MembershipChange {
     /** When the change was first requested. */
     long sinceNanos;
 
-    /** The same moment, in {@link QuorumWatch#ranNanos} time. */
+    /** The same moment, measured in the leader's running time ({@link QuorumWatch#ranNanos}). */
     long sinceRanNanos;
 
     final long endNanos;
@@ -60,7 +60,9 @@ public final class MembershipChange {
     /** Whether the configuration has ever contained all wanted members, at least as learners. */
     boolean hadAll;
 
-    /** The last time at which the change was not blocked by the lack of a live majority. */
+    /**
+     * The last time at which the change was not waiting for a majority of the voters to respond.
+     */
     long majorityNanos;
 
     PendingChange(MembershipRequest request, long nowNanos, long ranNanos) {
@@ -90,8 +92,8 @@ public final class MembershipChange {
   private boolean gaveAway;
 
   /**
-   * A member has caught up if it reaches this index within an election timeout of {@link
-   * #roundNanos}.
+   * The last log index at the start of the current catch-up round ({@link #roundNanos}). A member
+   * has caught up if it reaches this index within one election timeout after that start.
    */
   private long roundIndex;
 
@@ -185,8 +187,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Starts a change that has no client, and returns false if that is not possible now. {@link
-   * MembershipRule#unfinished} supplies the remaining steps.
+   * Starts a change that no client has requested, such as an automatic one. Returns false if the
+   * change cannot start now. {@link MembershipRule#unfinished} supplies the remaining steps.
    */
   public boolean begin(Configuration wanted) {
     NodeState state = node.state();
@@ -262,8 +264,8 @@ public final class MembershipChange {
   }
 
   /**
-   * A change that lacks a live majority gets only one election timeout, instead of its full
-   * deadline.
+   * Returns whether the change has waited too long. A change that waits for a majority of the
+   * voters to respond times out after only one election timeout, even if its deadline is later.
    */
   private boolean hasTimedOut(PendingChange present, MembershipRule.Wait wait) {
     long now = node.monotonicNanos();
@@ -325,7 +327,10 @@ public final class MembershipChange {
     roundNanos = node.monotonicNanos();
   }
 
-  /** Returns the last log index as of at most one election timeout ago. */
+  /**
+   * Returns the last log index at the start of the current round. A new round begins if the current
+   * one has lasted an election timeout.
+   */
   private long roundIndex() {
     if (node.monotonicNanos() - roundNanos >= node.settings().electionTimeoutNanos()) {
       beginRound();
@@ -333,7 +338,10 @@ public final class MembershipChange {
     return roundIndex;
   }
 
-  /** A member whose disk hangs still answers heartbeats, but no commit can count on it. */
+  /**
+   * Returns whether the member replies and has stored recent entries. Replies alone are not enough:
+   * a member whose disk hangs still answers heartbeats, but cannot help to commit an entry.
+   */
   private boolean stores(NodeId member) {
     return replication.durableMatch(member) >= roundIndex() && answers(member);
   }
@@ -378,10 +386,14 @@ public final class MembershipChange {
     return liveness.answers(member);
   }
 
-  /** A member that answers a message sent after its replacement arrived is still running. */
+  /**
+   * Determines whether a member that is to be replaced is still running. It is running if it has
+   * answered a message that was sent after the replacement was requested.
+   */
   private ReplacedMember replacedMember(PendingChange present, NodeId member) {
     Progress progress = replication.progress(member);
-    long beatNanos = node.settings().heartbeatInterval().toNanos(); // stamps may run a little ahead
+    long beatNanos =
+        node.settings().heartbeatInterval().toNanos(); // send times may be a little ahead
     if (member.equals(node.self())
         || (progress != null && progress.ackedSentNanos() - present.sinceNanos - beatNanos > 0)) {
       return ReplacedMember.RUNS;

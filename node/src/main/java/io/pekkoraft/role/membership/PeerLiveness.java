@@ -11,13 +11,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long each follower has been responsive and up to date, or silent. It counts only the
- * leader's running time since the election (see {@link QuorumWatch}). So a member does not appear
- * lost merely because the leader was isolated, was paused, or is new.
+ * Tracks how long each follower has been silent, or how long it has been responsive and up to date.
+ * It counts only the leader's running time since the election (see {@link QuorumWatch}). So a
+ * member does not appear lost merely because the leader was isolated, was paused, or is new.
  */
 public final class PeerLiveness {
 
-  /** The record for one follower. Times are in {@link QuorumWatch#ranNanos} unless noted. */
+  /**
+   * The record for one follower. Times are in the leader's running time ({@link
+   * QuorumWatch#ranNanos}) unless noted.
+   */
   private static final class Seen {
     /**
      * Compared by identity, because a member that rejoins under the same id gets a new instance.
@@ -97,14 +100,14 @@ public final class PeerLiveness {
   }
 
   /**
-   * Records that the group falls asleep. Unreachable members count as silent during the sleep,
-   * because the leader would be woken if they returned.
+   * Records that the idle group falls asleep and stops its heartbeats. Unreachable members count as
+   * silent during the sleep, because the leader would be woken if they returned.
    */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();
   }
 
-  /** Adds the time asleep to the silence of the absent members. */
+  /** Adds the time asleep to the time for which each unreachable member has been silent. */
   public void wake() {
     for (Seen member : seen.values()) {
       if (!answers(member.progress.follower)) {
@@ -138,8 +141,9 @@ public final class PeerLiveness {
   }
 
   /**
-   * Returns how long each follower has been fit, which means that it replies, and stores and
-   * applies committed entries within about an election timeout. Other followers are omitted.
+   * Returns how long each follower has been fit, and omits the followers that are not fit. A
+   * follower is fit if it replies, and has stored and applied each committed entry within about an
+   * election timeout.
    */
   public Map<NodeId, Long> fitNanos() {
     Map<NodeId, Long> fit = new HashMap<>();

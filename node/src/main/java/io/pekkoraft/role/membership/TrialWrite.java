@@ -5,12 +5,14 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
 
 /**
- * Tests the members' disks with an empty entry before the leader changes the voters. A joint
- * configuration cannot be undone, and blocks all writes if its majority depends on a broken disk.
- * In an idle group, such a disk looks healthy until it has something to store.
+ * Tests the members' disks with an empty <em>trial entry</em> before the leader changes the voters.
+ * A joint configuration cannot be undone, and blocks all writes if its majority depends on a broken
+ * disk. In an idle group, such a disk looks healthy until it has something to store.
  */
 public final class TrialWrite {
-  /** A trial expires if no change has checked it for this many election timeouts. */
+  /**
+   * A trial entry expires if {@link #permits} has not checked it for this many election timeouts.
+   */
   private static final int VALID_ELECTION_TIMEOUTS = 2;
 
   private final NodeContext node;
@@ -46,7 +48,10 @@ public final class TrialWrite {
     return next.isMajority(member -> replication.durableMatch(member) >= index);
   }
 
-  /** The members have changed, so the next change needs a trial of its own. */
+  /**
+   * Forgets the trial entry after the members have changed, because the next change needs a trial
+   * entry of its own.
+   */
   void forget() {
     index = 0;
   }

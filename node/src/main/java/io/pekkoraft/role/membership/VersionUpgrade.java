@@ -31,7 +31,10 @@ public final class VersionUpgrade {
   /** Whether the log contains an epoch entry. Only members that support epochs can apply it. */
   private boolean hasEpoch;
 
-  /** Whether the log contains a key limit, which even witnesses must support. */
+  /**
+   * Whether the log contains an entry that limits the size of the table of idempotency keys. Even
+   * witnesses must support that entry.
+   */
   private boolean hasKeyLimit;
 
   public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
@@ -79,8 +82,9 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Returns whether a new member supports the active version and features. Otherwise it would be a
-   * voter without the state, and reduce the group's fault tolerance.
+   * Returns whether a new member supports the active version and features. A member that does not
+   * support them could not apply the log, so as a voter it would reduce the group's fault
+   * tolerance.
    */
   boolean canApply(Member newcomer) {
     return lackedFeature(newcomer) == null

@@ -1,7 +1,7 @@
 /**
- * Membership changes by joint consensus (Raft 6), and the changes that a leader makes
- * automatically: the autopilot, the state machine version and the epoch. Start at {@link
- * io.pekkoraft.role.membership.MembershipChange}.
+ * Membership changes by joint consensus (Raft 6), and the steps that a leader takes automatically.
+ * These are the autopilot's changes of the members, upgrades of the state machine version, and
+ * recording the epoch. Start at {@link io.pekkoraft.role.membership.MembershipChange}.
  */
 @InternalApi
 @NullMarked

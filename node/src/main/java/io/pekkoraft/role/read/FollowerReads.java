@@ -53,8 +53,9 @@ public final class FollowerReads {
   }
 
   /**
-   * Called at each heartbeat, and resends the request if its reply is overdue. The round number
-   * stays the same, because a reply to either copy is recent enough for these reads.
+   * Called at each heartbeat, and resends the request if its reply is overdue. The resent request
+   * has the same round number, because a reply to either the original or the resent request is
+   * recent enough for the waiting reads.
    */
   public void heard(NodeId leader) {
     long patienceNanos = 2 * node.settings().heartbeatInterval().toNanos();

@@ -7,9 +7,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An upper bound on the age of this member's state. The leader supplies the proof: its commit index
- * covers all writes that were completed before a majority last confirmed its leadership. The leader
- * expresses that time on the follower's clock, using the clock reading in the follower's latest
+ * An upper bound on the age of this member's state. The bound rests on a <em>proof</em> from the
+ * leader, which consists of a commit index and a time. The index covers all writes that were
+ * completed before that time, which is when a majority last confirmed the leadership. The leader
+ * expresses the time on the follower's clock, using the clock reading in the follower's latest
  * reply.
  */
 final class Freshness {
@@ -63,8 +64,8 @@ final class Freshness {
   }
 
   /**
-   * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must
-   * not use it.
+   * Freezes the age while the member sleeps, because an idle group that sleeps sends no heartbeats.
+   * The age is then no longer a true bound, so reads must not use it.
    *
    * <p>The frozen age is also capped. A group sleeps only when all members have applied everything,
    * so a high age can only be due to late messages. Without the cap, the member would fail its

@@ -22,8 +22,9 @@ import java.util.List;
  * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must
  * see the commit index as of its arrival, and this member must still have been the leader then. So
  * a majority has to acknowledge a message that was sent after the read arrived. A new leader first
- * commits an entry of its own term, because until then its commit index may be too low. It may also
- * be too low while {@link FlushNotices} are open.
+ * commits an entry of its own term, because until then its commit index may be too low. The commit
+ * index may also be too low while {@link FlushNotices} allow a follower to commit entries before
+ * the leader does.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
@@ -95,8 +96,8 @@ public final class LeaderReads {
   }
 
   /**
-   * A lease read needs no confirmation from the voters while the lease is valid, unless a follower
-   * may be ahead.
+   * A lease read needs no confirmation from the voters while the lease is valid. The exception is
+   * when a follower may have committed more than this leader.
    */
   private void join(Requester requester, boolean byLease) {
     if (byLease && leadership.holds() && !notices.isAnyOpen()) {
@@ -106,7 +107,10 @@ public final class LeaderReads {
     }
   }
 
-  /** Records that the commit index covers all writes completed before the latest provable time. */
+  /**
+   * Records how fresh the commit index is: the latest time for which this leader can prove that the
+   * index covers all writes completed by then.
+   */
   public void proveFreshness() {
     NodeState state = node.state();
     if (state.committed().term() == state.term()) {
@@ -125,7 +129,8 @@ public final class LeaderReads {
   public void proceed() {
     begin();
     if (rounds.isUnderWay() && notices.completeUntilNanos() - askedNanos >= 0) {
-      // Both indexes cover the reads, and a follower takes the answer for committed.
+      // Either index is high enough for these reads. The lower one is used, because a follower
+      // treats the index in the reply as committed.
       long index = Math.min(readIndex, node.state().commitIndex());
       rounds.end().forEach(requester -> requester.onReadIndex(index));
       begin();

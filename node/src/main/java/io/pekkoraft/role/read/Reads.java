@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds local reads whose read index is known. Each is passed to the state machine after the
- * entries up to that index, so it sees them applied.
+ * Holds local reads whose read index is known. Each read is passed to the state machine after the
+ * entries up to that index, so the read sees their results.
  */
 public final class Reads {
 
@@ -48,7 +48,7 @@ public final class Reads {
    * @return false if the leader has to be asked
    */
   public boolean takeWithoutLeader(ReadRequest read, Runnable proveFreshness) {
-    applying.handDeferred(); // The age of the state depends on the handed entries.
+    applying.handDeferred(); // Entries that wait to be applied would make the state look older.
     ReadConsistency consistency = read.consistency();
     long index = Freshness.UNKNOWN;
     if (consistency instanceof ReadConsistency.Local) {
@@ -75,8 +75,8 @@ public final class Reads {
   }
 
   /**
-   * Called when the member falls asleep or wakes. Time asleep counts towards the age of the state
-   * when a read checks it, but not when the status reports it.
+   * Called when the member of an idle group falls asleep or wakes. When a read checks the age of
+   * the state, the time asleep is included. When the status reports the age, that time is left out.
    */
   public void sleeps(boolean asleep) {
     if (asleep) {
@@ -100,7 +100,8 @@ public final class Reads {
 
   /**
    * Releases the reads whose index has been reached. Called after each message. Reads also wait
-   * during the replay after a rollback, so that they never go back in time.
+   * while the log is replayed after a rollback of the state, so that a read never sees an older
+   * state than an earlier read saw.
    */
   public void proceed() {
     if (waiting.isEmpty()) {

@@ -80,7 +80,7 @@ public final class CommandAdmission {
 
   /**
    * Checks a request to skip a command. It is accepted even while other commands are refused,
-   * because the skip may be the repair.
+   * because the skip may fix the cause of those refusals.
    */
   private @Nullable Outcome refusalOfSkip(SkippedEntry skip, List<LogEntry> before) {
     for (LogEntry entry : before) {
@@ -99,8 +99,8 @@ public final class CommandAdmission {
   }
 
   /**
-   * Refuses to skip a very old command, because members would need all later commands in the heap
-   * at once.
+   * Refuses to skip a very old command, because a member that undoes it would need all later
+   * commands in the heap at once.
    */
   private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
     RaftLog log = node.state().log();

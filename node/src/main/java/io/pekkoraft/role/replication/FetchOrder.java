@@ -16,10 +16,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Tells a follower to fetch a snapshot, with the minimum index and a list of sources.
+ * Tells a follower to fetch a snapshot. The order gives the lowest index that the snapshot may
+ * have, and lists the members from which it can be fetched.
  *
- * <p>Members that already have a suitable snapshot come first, so that none is written needlessly.
- * Followers are preferred to the leader, because they are less busy and the leader may change.
+ * <p>Members that already have a suitable snapshot come first in the list, so that no snapshot is
+ * written needlessly. Followers are preferred to the leader, because they are less busy and the
+ * leader may change.
  */
 final class FetchOrder implements SnapshotDelivery {
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -93,8 +95,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Keeps the snapshot that the follower is already fetching if the log after it still exists.
-   * Otherwise picks a newer one.
+   * Keeps the snapshot that the follower is already fetching, provided that the log entries after
+   * that snapshot still exist. Otherwise picks a newer snapshot.
    */
   private void chooseSnapshot(List<Progress> others) {
 
@@ -113,8 +115,8 @@ final class FetchOrder implements SnapshotDelivery {
 
   /**
    * Asks the other followers to keep the log after the snapshot, because one of them may be the
-   * next leader. The fetching follower makes the same request, but if it has just started, its
-   * request may arrive after they have compacted their logs.
+   * next leader. The follower that fetches the snapshot asks them too. But if it has just started,
+   * its request may arrive after they have compacted their logs.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {
@@ -132,8 +134,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Returns the index of the newest follower snapshot from which this leader's log continues, or
-   * else the index of the leader's own snapshot.
+   * Returns the index of the newest snapshot that a follower has and that this leader's log can
+   * continue. If there is none, returns the index of the leader's own snapshot.
    */
   private long newest() {
     long newest = 0;

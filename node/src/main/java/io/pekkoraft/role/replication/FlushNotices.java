@@ -14,27 +14,30 @@ import java.util.Deque;
 /**
  * Lets a follower commit the writes that it has forwarded, which saves them a round trip. After a
  * flush, the leader sends that follower a {@link FlushNotice}, and the follower commits the entries
- * that both have on disk ({@link CommitRule#decideAtFollower}).
+ * that both it and the leader have on disk ({@link CommitRule#decideAtFollower}).
  *
  * <p><b>No committed entry is lost.</b> An entry is committed once a majority has stored it during
  * the entry's own term (Raft 5.4.2). The proof (5.4.3) does not depend on which member counts the
- * copies, or when. The notice proves the leader's copy, and the follower checks its own copy and
- * the term. The leader sends the notice only if that follower's acknowledgement would complete a
- * majority, so the rules for learners, restarts and duplicate processes apply unchanged. The
- * configuration must be committed, so a follower never decides a change of the members. A later
- * change lies after the announced entries, so every candidate that uses it has those entries.
+ * copies, or when. The notice proves that the leader has stored the entry, and the follower checks
+ * its own copy and the term. The leader sends the notice only if that follower's acknowledgement
+ * would complete a majority, so the rules for learners, restarts and duplicate processes apply
+ * unchanged. Notices are sent only while the configuration is committed, so a follower never
+ * commits a change of the members in this way. Any later configuration follows the announced
+ * entries in the log, so every candidate that uses that configuration has those entries.
  *
  * <p><b>No read is stale.</b> A follower can now confirm a write that is beyond the leader's commit
  * index, but only through a notice. A notice is <em>open</em> until the leader has committed its
- * index. An open notice was certainly unused when it was sent. It was also unused at the time of a
- * later heartbeat, if the reply of the same process shows no uncommitted entry on its disk. So the
- * commit index is complete up to the earliest such time among the open notices, and every kind of
- * read takes its proof from {@link #completeUntilNanos}. A later leader needs no such record,
- * because it commits an entry of its own before it serves reads.
+ * index. For each open notice, the leader records the latest time at which the follower had
+ * certainly not used it to commit anything. At first, that is the send time of the notice. It
+ * advances to the send time of a later heartbeat if the follower has not restarted, and its reply
+ * shows no uncommitted entry on its disk. The leader's commit index covers all writes that were
+ * confirmed before the earliest of these times. Every kind of read relies on that time, which
+ * {@link #completeUntilNanos} returns. A later leader needs no such record, because it commits an
+ * entry of its own before it serves reads.
  *
  * <p>A read therefore waits for a disk only if the follower falls silent or restarts while its
- * notice is open. Code that reads the leader's state directly under its lease would bypass the
- * proof, so groups of the application send no notices.
+ * notice is open. Code that reads the leader's state directly under its lease would bypass this
+ * check, so an application's own groups send no notices.
  */
 public final class FlushNotices {
   private static final class OpenNotice {
@@ -42,7 +45,10 @@ public final class FlushNotices {
     final long bootId;
     final long index;
 
-    /** Until this time on the leader's clock, the notice had not put the follower ahead. */
+    /**
+     * Until this time on the leader's clock, the follower had not used the notice to commit more
+     * than the leader.
+     */
     long unusedUntilNanos;
 
     OpenNotice(NodeId follower, long bootId, long index, long sentNanos) {
@@ -58,7 +64,10 @@ public final class FlushNotices {
   private final LeaderClock clock;
   private final Replication replication;
 
-  /** In the order of their indexes. Each notice is for another uncommitted entry. */
+  /**
+   * The open notices, in the order of their indexes. Each notice is for a different uncommitted
+   * entry.
+   */
   private final Deque<OpenNotice> open = new ArrayDeque<>();
 
   FlushNotices(
@@ -97,7 +106,8 @@ public final class FlushNotices {
 
   /** Called after the leader has counted the reply towards its commit index. */
   public void onHeartbeatReply(NodeId from, HeartbeatReply reply) {
-    // A follower reports 0 while it stores a snapshot, whatever it has committed before.
+    // A match index of 0 proves nothing. A follower reports 0 while it stores a snapshot, even if
+    // it has committed entries before.
     if (reply.matchIndex() == 0 || reply.matchIndex() > node.state().commitIndex()) {
       return;
     }
@@ -119,8 +129,9 @@ public final class FlushNotices {
   }
 
   /**
-   * Returns the latest time such that the leader's commit index covers all entries that any member
-   * had committed by then. The result is valid once an entry of this term is committed.
+   * Returns the latest time for which the leader's commit index is known to be complete. The index
+   * covers every entry that any member had committed by that time. The result is valid once an
+   * entry of this term is committed.
    */
   public long completeUntilNanos() {
     long until = replication.ledUntilNanos();

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /**
  * Builds and sends a leader's heartbeats. Besides keeping the followers from standing for election
  * (Raft 5.2), a heartbeat tells them the commit index, proves how fresh their state is, and carries
- * the hashes by which the results of commands are compared.
+ * hashes with which they compare their command results to the leader's.
  */
 final class HeartbeatSender {
   private static final int MAX_RESULTS_AHEAD = 256;
@@ -43,8 +43,8 @@ final class HeartbeatSender {
   /**
    * Sends a heartbeat to the chosen followers. Even a lagging follower gets the leader's commit
    * index, so that it can refuse to vote for candidates that lack the committed entries. The index
-   * is sent only if its entry is from the current term, because the follower assumes that term for
-   * it.
+   * is sent only if its entry is from the current term, because the follower assumes that the entry
+   * has that term.
    */
   void sendTo(Predicate<Progress> chosen) {
     long now = clock.stamp();
@@ -70,10 +70,10 @@ final class HeartbeatSender {
   }
 
   /**
-   * Returns whether to send this follower a heartbeat now. In a group that may sleep, heartbeats
-   * are skipped while an earlier one is unanswered. Many such groups can wake at once, and more
-   * messages would worsen the congestion. The gap is at most half an election timeout, so no
-   * follower times out.
+   * Returns whether to send this follower a heartbeat now. In a group that may sleep while it is
+   * idle, heartbeats are skipped while an earlier one is unanswered. Many such groups can wake at
+   * once, and more messages would worsen the congestion. The gap between two heartbeats is still at
+   * most half an election timeout, so no follower times out.
    */
   boolean isDue(Progress progress) {
     RoleSettings settings = node.settings();
@@ -96,7 +96,9 @@ final class HeartbeatSender {
         nowNanos,
         clock.transferId(),
         node.settings().electionTimeoutNanos(),
-        // The follower took this clock reading before now, so the result errs on the early side.
+        // The commit index covers all writes that were confirmed before completeUntilNanos. That
+        // time is converted here to the follower's clock. The follower's clock reading is from the
+        // past, so the result can only be too early, which is safe.
         knowsCommitted && heard != null
             ? heard - (nowNanos - replication.flushNotices().completeUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
@@ -111,9 +113,9 @@ final class HeartbeatSender {
   }
 
   /**
-   * Returns the result hashes to send to a follower. They may include entries that the follower has
-   * not applied yet. If it then takes over the leadership, it can still check all results that this
-   * leader has returned to clients.
+   * Returns the result hashes to send to a follower. They may cover entries that the follower has
+   * not applied yet. So if the follower takes over the leadership, it can still check all results
+   * that this leader has returned to clients.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
     long differsBy = progress.differsBy();
@@ -155,7 +157,10 @@ final class HeartbeatSender {
     }
   }
 
-  /** Notes whether the follower's results equal the leader's. The next heartbeat depends on it. */
+  /**
+   * Notes whether the follower's results equal the leader's. This determines which hashes the next
+   * heartbeat carries.
+   */
   void compareResults(Progress progress, HeartbeatReply reply) {
     int own = results.hashAt(reply.appliedIndex());
     if (own != 0 && reply.resultHash() != 0) {

@@ -66,7 +66,7 @@ public final class LeaderClock {
 
   /**
    * Returns the timestamp of the last message with a transfer id, or a time before the election if
-   * there was none. A voter that has acknowledged no later message may still take part in that
+   * there was none. Until a voter has acknowledged a later message, it may still take part in that
    * transfer.
    */
   public long namedNanos() {

@@ -12,10 +12,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's source of <em>log time</em>, which it writes into the entries that need a time. Once
- * the leader has applied its first entry, it continues from the latest time in the log, using its
- * monotonic clock. So log time never goes back, and stands still without a leader. Sessions and
- * timers therefore expire at the same entry on all members, and never early.
+ * The leader's source of <em>log time</em>, which is the timestamp that the leader writes into
+ * entries. Once the leader has applied the first entry of its term, log time starts at the latest
+ * timestamp in the log and advances with the leader's monotonic clock. So log time never goes back,
+ * and it stands still while there is no leader. Sessions and timers therefore expire at the same
+ * entry on all members, and never early.
  */
 public final class LogClock {
   private final LongSupplier monotonicNanos;
@@ -57,7 +58,10 @@ public final class LogClock {
     return atElectionNanos + (monotonicNanos.getAsLong() - knownSinceNanos);
   }
 
-  /** Refuses a request that needs log time before it is known. The client's session retries it. */
+  /**
+   * Returns whether the request may be appended. A request that needs log time is refused while log
+   * time is still unknown, and the client's session then retries it.
+   */
   public boolean admits(ClientRequest request) {
     if (known
         || request.kind() != LogEntry.Kind.SESSION
@@ -77,8 +81,8 @@ public final class LogClock {
 
   /**
    * Returns the payload to append for a request. A command without a session need not wait until
-   * log time is known. It then carries no time, and is applied at the latest time in the log, from
-   * which this leader will continue.
+   * log time is known. If it is appended earlier, it carries no timestamp and is applied with the
+   * latest timestamp in the log. This leader's log time will start at that same timestamp.
    */
   public byte[] payload(ClientRequest request) {
     return request.kind() == LogEntry.Kind.SESSION
@@ -87,8 +91,8 @@ public final class LogClock {
   }
 
   /**
-   * Returns the time until the next expiry. It is 0 or less if an expiry is due, or log time is
-   * unknown.
+   * Returns the time until the next session or timer expires. It is 0 or less if an expiry is due,
+   * or if log time is unknown.
    */
   public long nanosUntilDue() {
     return known ? dueNanos - nowNanos() : 0;

@@ -24,7 +24,8 @@ public final class Progress {
   public final NodeId follower;
 
   /**
-   * The follower's data directory. Its acknowledgements do not carry over to another incarnation.
+   * The id of the follower's data directory. Acknowledgements from one incarnation do not count for
+   * another.
    */
   public final long incarnation;
 
@@ -45,8 +46,8 @@ public final class Progress {
   private long differsAt;
 
   /**
-   * The applied index when the follower last reported a difference. Its restart does not reset
-   * this.
+   * The follower's applied index when it last reported a different result. A restart of the
+   * follower does not reset this value.
    */
   private long differedThrough;
 
@@ -54,11 +55,15 @@ public final class Progress {
   private int resultHash;
 
   /**
-   * Whether each result's hash must be sent, because one side has no cumulative hash to compare.
+   * Whether heartbeats must carry the hash of each single result, because the leader or the
+   * follower has no cumulative hash to compare.
    */
   private boolean needsSingles;
 
-  /** The last index whose result was in all heartbeats since {@link #singlesNanos}, or 0. */
+  /**
+   * Every heartbeat since {@link #singlesNanos} has carried the single result hashes up to this
+   * index. The value is 0 if no such heartbeat awaits a reply.
+   */
   private long singlesThrough;
 
   private long singlesNanos;
@@ -153,8 +158,8 @@ public final class Progress {
   }
 
   /**
-   * Returns how long the follower has been silent, excluding time asleep. This is no proof of
-   * contact, so leases and reads use {@link #ackedSentNanos}.
+   * Returns how long the follower has been silent, excluding time asleep. A small value therefore
+   * does not prove recent contact, so leases and reads use {@link #ackedSentNanos} instead.
    */
   public long quietNanos(long nowNanos) {
     return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
@@ -264,7 +269,10 @@ public final class Progress {
     singlesThrough = 0;
   }
 
-  /** Records that the reply to the heartbeat with this timestamp had no comparable hash. */
+  /**
+   * Records that a heartbeat reply had no result hash that the leader could compare with its own.
+   * The argument is the timestamp of that heartbeat.
+   */
   void notCompared(long sentNanos) {
     needsSingles = true;
     differsBy = 0;
@@ -341,8 +349,8 @@ public final class Progress {
   }
 
   /**
-   * Returns whether a rejection of the append after {@code previousIndex} is current rather than
-   * stale.
+   * Returns whether the leader must act on a rejected append, whose entries followed {@code
+   * previousIndex}. Returns false if the rejection is stale.
    */
   boolean isRefused(long previousIndex) {
     return switch (mode) {
@@ -372,7 +380,10 @@ public final class Progress {
     compared(0, true);
   }
 
-  /** Records a contradiction, and returns true if it is the first since the follower started. */
+  /**
+   * Records that the follower has rejected an index that it had acknowledged (see {@link
+   * #contradicts}). Returns true if this is the first such rejection since the follower started.
+   */
   boolean contradicted() {
     boolean first = !contradicted;
     contradicted = true;
@@ -401,10 +412,12 @@ public final class Progress {
 
   /**
    * Returns whether a heartbeat reply shows that an append was lost, or that the follower has
-   * forgotten how far the logs match. Only a periodic heartbeat after the latest append can show
-   * this, because a heartbeat for a read may overtake the append.
+   * forgotten how far the logs match. Only a periodic heartbeat that was sent after the latest
+   * append can show this. An extra heartbeat that was sent for a read cannot, because it may
+   * overtake the append.
    *
-   * @param lastIndex the last index that the follower knows to match, whether durable or not
+   * @param lastIndex the last index at which the follower knows that the logs match, whether or not
+   *     that entry is durable
    */
   boolean needsResend(long heartbeatSentNanos, long lastIndex) {
     if (lossCheckNanos - appendSentNanos < 0 || heartbeatSentNanos - lossCheckNanos < 0) {

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * The leader's side of log replication (Raft 5.3, thesis 10.2.1). It keeps one {@link Progress} per
  * follower, chooses the entries to send, and handles the replies.
  *
- * <p>Entries in memory are sent from here. {@link StoredLogSender} sends those that are only on
- * disk, {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
+ * <p>This class sends the entries that are in memory. {@link StoredLogSender} sends those that are
+ * only on disk, {@link SnapshotSender} sends snapshots, and {@link HeartbeatSender} sends
+ * heartbeats.
  */
 public final class Replication {
   private final NodeContext node;
@@ -47,7 +48,7 @@ public final class Replication {
   private final FlushNotices flushNotices;
   private final ResultVote resultVote;
 
-  /** The slices that were just sent, cached for other followers at the same index. */
+  /** The batches of entries that were just sent, cached for other followers at the same index. */
   private final List<EntrySlice> runs = new ArrayList<>();
 
   /**
@@ -114,8 +115,8 @@ public final class Replication {
   }
 
   /**
-   * Returns the index of the voter's newest snapshot or of its store. Returns {@code
-   * Long.MAX_VALUE} if that is unknown or the voter is silent.
+   * Returns the last index that the voter's newest snapshot covers, or the last index in its state
+   * machine's own store. Returns {@code Long.MAX_VALUE} if that is unknown or the voter is silent.
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -151,8 +152,9 @@ public final class Replication {
 
   /**
    * Returns the latest time at which this member was certainly still the leader. It is the send
-   * time of the latest message that a majority has acknowledged. As for commits, a restarted voter
-   * counts only after it has reported its start number.
+   * time of the latest message that a majority has acknowledged. A restarted voter counts only
+   * after it has reported its start number, which is used to detect an old copy of its disk ({@code
+   * StaleDiskCheck}). The same rule applies to commits.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();
@@ -207,8 +209,8 @@ public final class Replication {
   // --- sending
 
   /**
-   * Introduces this leader to a follower that may not recognize it, because the follower lacks the
-   * current configuration or the leader is no longer a voter in it.
+   * Introduces this leader to a follower that may not recognize it. That can happen if the follower
+   * lacks the current configuration, or if the leader is no longer a voter in that configuration.
    */
   void introduceTo(Progress progress) {
     NodeState state = node.state();
@@ -219,8 +221,8 @@ public final class Replication {
   }
 
   /**
-   * Sends new entries to all followers. Followers at the same index share a slice, which is
-   * serialized once.
+   * Sends new entries to all followers. Followers at the same index share one {@link EntrySlice},
+   * which is serialized once.
    */
   public void sendEntries() {
     for (Progress progress : followers) {
@@ -229,7 +231,10 @@ public final class Replication {
     runs.clear();
   }
 
-  /** Called when a full member, which may be this leader, has more of the log on disk. */
+  /**
+   * Sends the witnesses the entries that they may now receive. Called when this leader, or another
+   * member that is not a witness, has stored more of the log.
+   */
   public void sendToWitnesses() {
     for (int i = 0; i < followers.size(); i++) {
       if (followers.get(i).isWitness()) {

@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 
 /**
  * Decides at the leader which members are <em>outvoted</em>: their results differ from those on
- * which a majority of the voters agrees. Such a member answers no reads, and hands over a
- * leadership that it gets. It still votes and stores the log.
+ * which a majority of the voters agrees. Such a member answers no reads, and transfers the
+ * leadership to another member if it is or becomes the leader. It still votes and stores the log.
  *
- * <p>A verdict needs evidence of agreement. So if the results differ on all members, for example by
- * a timestamp, all go on serving. A verdict that rested on a chance agreement is lifted as soon as
- * those members differ too.
+ * <p>The decision that a member is outvoted is called a <em>verdict</em>. It requires evidence that
+ * a majority agrees. So if every member has different results, for example because they contain a
+ * timestamp, all members go on serving. If a majority agreed only by chance, the verdict is
+ * withdrawn as soon as the members of that majority differ from each other.
  */
 public final class ResultVote {
   private final NodeContext node;
@@ -29,14 +30,18 @@ public final class ResultVote {
     this.followers = followers;
   }
 
-  /** Sends the verdict to a follower that reports a difference. Called at each heartbeat. */
+  /**
+   * Tells a follower that reports different results whether it is outvoted. Called at each
+   * heartbeat.
+   */
   void tell(Progress follower) {
     long index = follower.differsAt();
     if (index == 0 || !node.isUnderstoodBy(follower.follower, Feature.OUTVOTING)) {
       return;
     }
     if (results.isOutvoted()) {
-      // Otherwise two outvoted members could hand the leadership back and forth.
+      // The leader itself is outvoted, so it withdraws any verdict against a member of the
+      // majority. Otherwise two outvoted members could hand the leadership back and forth.
       if (isTrusted(follower)) {
         liftVerdict(follower);
       }
@@ -55,7 +60,11 @@ public final class ResultVote {
         follower.follower, new Outvoted(node.state().term(), follower.differsAt(), List.of()));
   }
 
-  /** A follower that has recently restored a snapshot has not compared the entries in it. */
+  /**
+   * Returns whether the follower's result at this index is known to equal the leader's. That is not
+   * known for the entries in a snapshot that the follower has recently restored, because it has not
+   * compared their results.
+   */
   private static boolean agreesAt(Progress follower, long index) {
     return follower.differsAt() == 0
         && follower.differsBy() == 0
@@ -68,7 +77,10 @@ public final class ResultVote {
     return isMajority(leaderAnd(follower -> follower.differsAt() == 0));
   }
 
-  /** Checks whether a majority shares the results of a follower that has just replied. */
+  /**
+   * Checks whether this leader is outvoted. It is outvoted if the follower that has just replied
+   * has different results, and a majority shares those results.
+   */
   void judgeLeader(Progress follower) {
     if (results.isOutvoted() && !isMajority(results.outvotedBy())) {
       results.liftVerdict(); // the voters have changed, so there may be no successor
@@ -94,9 +106,9 @@ public final class ResultVote {
   }
 
   /**
-   * Returns whether a follower may get the leadership, or pass its state on. A follower with a
-   * difference is refused while its verdict is open, because an earlier leader may have found it
-   * outvoted.
+   * Returns whether a follower may take over the leadership, or send its state to other members. A
+   * follower with different results is not trusted as long as a majority may still agree with this
+   * leader. An earlier leader may already have found that follower outvoted.
    */
   public boolean isTrusted(Progress follower) {
     return results.isOutvoted()

@@ -73,9 +73,10 @@ final class SnapshotSender {
   }
 
   /**
-   * Protects the entries that lagging followers need from compaction. For a follower that was sent
-   * a snapshot, the entries stay on disk. For any other responsive follower, the next snapshot is
-   * postponed. The lag in bytes is estimated from the number of entries.
+   * Keeps compaction from deleting the entries that lagging followers need. If a follower was sent
+   * a snapshot, the entries after that snapshot stay on disk. If any other responsive follower
+   * lags, this leader postpones its own next snapshot. The lag in bytes is estimated from the
+   * number of entries.
    */
   void trackLaggingFollowers() {
     RaftLog log = node.state().log();
@@ -94,7 +95,8 @@ final class SnapshotSender {
           (log.retainedBytes() + log.unloadedBytes())
               / entries
               * (log.lastIndex() - progress.matchIndex());
-      // A follower that is still restoring will stop taking entries when its log is full.
+      // A follower that is still restoring its snapshot does not count as caught up, because it
+      // will stop accepting entries when its log is full.
       SnapshotDescriptor kept = retention.of(progress.follower);
       boolean isRestoring = kept != null && progress.appliedIndex() < kept.index();
       if (progress.delivery() == null && progress.hasCaughtUp(log.lastIndex()) && !isRestoring) {

@@ -66,8 +66,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * Reads the next part if the window has room. Only one read is pending, so parts are sent in
-   * order.
+   * Reads the next part, unless too many bytes are unacknowledged (see {@link PartWindow}). Only
+   * one read is pending, so parts are sent in order.
    */
   @Override
   public void proceed() {
@@ -109,8 +109,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * Switches to the newest snapshot, because the current file cannot be read. If it already is the
-   * newest, the read is retried later.
+   * Switches to the newest snapshot, because the current file cannot be read. If the current
+   * snapshot is already the newest, the read is retried later.
    */
   private void replace() {
     SnapshotDescriptor newest = compaction.withState();

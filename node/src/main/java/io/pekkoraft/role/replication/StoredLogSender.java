@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a follower the entries that the leader no longer has in memory. They are read back from
- * disk, several appends at a time, and sent as soon as they have been read.
+ * Sends a follower the entries that the leader no longer has in memory. Each disk read fetches
+ * enough entries for several append messages, which are sent as soon as the read completes.
  */
 final class StoredLogSender {
   /** The size of one disk read, in append messages. */
@@ -41,8 +41,9 @@ final class StoredLogSender {
   }
 
   /**
-   * Returns whether the log may be on disk from this index on. The log kept for absent members is
-   * not used for a witness, whose snapshot is cheaper.
+   * Returns whether the log may be on disk from this index on. The log that is kept for absent
+   * members is not used for a witness. A snapshot is cheaper for a witness, because a witness
+   * receives it without the state.
    */
   boolean mayHaveLogFrom(Progress progress, long index) {
     return compaction.retention().hasLogFrom(index)
@@ -66,7 +67,10 @@ final class StoredLogSender {
     }
   }
 
-  /** Starts a read, unless the same read is pending or its entries could not be sent at once. */
+  /**
+   * Starts a read, unless the same read is pending or too many appends to this follower are in
+   * flight.
+   */
   void read(Progress progress, long from) {
     if (progress.readFrom() != from && hasRoomForARead(progress)) {
       progress.readFrom(from);
@@ -84,7 +88,10 @@ final class StoredLogSender {
     return had != null && had.index() == index ? had.position() : null;
   }
 
-  /** Entries that are read and cannot be sent at once would have to be read again. */
+  /**
+   * Returns whether the entries of one read could all be sent immediately. Any that could not be
+   * sent would have to be read again.
+   */
   private boolean hasRoomForARead(Progress progress) {
     return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
   }

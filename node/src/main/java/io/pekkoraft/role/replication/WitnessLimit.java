@@ -4,11 +4,12 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.StallDetector;
 
 /**
- * Limits the entries that a leader sends to a witness. A witness stores no payloads, so its log
- * would usually be ahead of those of the full voters. After a crash of the leader, it would then
- * refuse to vote for any of them. A witness therefore gets an entry only after every full voter,
- * including the leader, has it on disk. Voters that have fallen behind are not waited for, but at
- * least one full voter must have the entry.
+ * Limits the entries that a leader sends to a witness. A witness stores no commands, so it writes
+ * faster than the full voters, which do store them. Without a limit, its log would usually be ahead
+ * of their logs. After a crash of the leader, the witness would then refuse to vote for any of
+ * them. A witness therefore gets an entry only after every full voter, including the leader, has it
+ * on disk. The leader does not wait for voters that have fallen behind, but at least one full voter
+ * must have the entry.
  */
 final class WitnessLimit {
   private final NodeContext node;

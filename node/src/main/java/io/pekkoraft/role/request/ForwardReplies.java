@@ -13,8 +13,9 @@ import java.util.Map;
 
 /**
  * Collects the outcomes of forwarded requests, and sends them back in batches. A batch is sent when
- * it is full, or after the member has handled its next message. There always is such a message,
- * because the state machine reports the entries that it has applied. Thread-safe.
+ * it is full, or after the member has handled its next message. A next message always arrives,
+ * because the state machine sends the member a report of the entries that it has applied.
+ * Thread-safe.
  */
 public final class ForwardReplies {
   private final NodePorts ports;
@@ -49,8 +50,8 @@ public final class ForwardReplies {
   }
 
   /**
-   * Stops batching, because the member has stopped but its state machine may still produce
-   * outcomes.
+   * Stops batching, and sends each further outcome at once. Called when the member has stopped,
+   * because its state machine may still produce outcomes.
    */
   public void stopWaiting() {
     synchronized (this) {

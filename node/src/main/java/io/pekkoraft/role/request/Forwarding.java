@@ -91,8 +91,8 @@ public final class Forwarding {
   }
 
   /**
-   * Refuses all requests except membership changes. A witness stores neither commands nor results,
-   * so it could not determine a command's outcome after the loss of the leader.
+   * On a witness, refuses all requests except membership changes. A witness stores neither commands
+   * nor results, so it could not determine a command's outcome after the loss of the leader.
    *
    * @return the membership changes
    */

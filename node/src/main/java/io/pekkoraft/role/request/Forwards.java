@@ -54,7 +54,10 @@ public final class Forwards {
     /** Whether the entry was passed to the local state machine. */
     boolean applying;
 
-    /** Whether the request may be among entries that arrived without marks. */
+    /**
+     * Whether the request may be among entries that arrived without the leader's {@link Placed}
+     * marks.
+     */
     boolean missed;
 
     boolean leaderInDoubt;
@@ -151,7 +154,10 @@ public final class Forwards {
     }
   }
 
-  /** Oldest first. A term is removed once an entry of a later term is committed. */
+  /**
+   * The terms in which requests were forwarded, oldest first. A term is removed once an entry of a
+   * later term is committed.
+   */
   private final Deque<InTerm> terms = new ArrayDeque<>();
 
   private List<ClientRequest> notDone = new ArrayList<>();
@@ -159,7 +165,8 @@ public final class Forwards {
   private boolean distrustsOwnResults;
 
   /**
-   * While this member's results differ from the leader's, clients get only the leader's results.
+   * Sets whether this member's results differ from the leader's. While they do, clients get only
+   * the leader's results.
    */
   public void distrustOwnResults(boolean distrust) {
     distrustsOwnResults = distrust;
@@ -223,8 +230,8 @@ public final class Forwards {
   // --- messages from the leader
 
   /**
-   * Handles the leader's reply. An indeterminate outcome is withheld while the log may still reveal
-   * the real one.
+   * Handles the leader's reply. An indeterminate outcome is not passed to the client as long as the
+   * log may still reveal the real outcome.
    *
    * @return the request if it was refused for lack of a leader, and so can be retried; otherwise
    *     null
@@ -291,7 +298,8 @@ public final class Forwards {
    * @return the request to complete with the entry's result, or null
    */
   @Nullable ClientRequest committed(LogEntry entry) {
-    // An unloaded entry was seen before, or dates from an earlier run.
+    // An entry whose payload is only on disk (unloaded) cannot hold a pending request. It was
+    // either handled here before, or written before this member restarted.
     if (terms.isEmpty() || entry.isUnloaded()) {
       return null;
     }

@@ -13,15 +13,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records which entries of a leader's term are requests that other members forwarded. The leader
- * sends each follower this information with the entries. So a follower can tell from its log what
- * became of its clients' requests, even if the leader dies.
+ * Records which entries of a leader's term hold requests that other members forwarded. A
+ * <em>placement</em> is the log index of one such request. The leader sends each follower this
+ * information with the entries. So a follower can tell from its log what became of its clients'
+ * requests, even if the leader dies.
  */
 public final class Placements {
   private record Placement(long index, long bootId, long requestId) {}
 
   /**
-   * In log order. A placement is removed once the follower has its entry on disk or in a snapshot.
+   * The placements of each follower's requests, in log order. A placement is removed once the
+   * follower has its entry on disk or in a snapshot.
    */
   private final Map<NodeId, Deque<Placement>> followers = new HashMap<>();
 
@@ -32,7 +34,7 @@ public final class Placements {
   }
 
   /**
-   * Returns the placements of the follower's own requests within the slice.
+   * Returns the placements of the follower's own requests within the given slice of the log.
    *
    * @param bootId the follower's boot id, to which the entries are addressed
    * @param settledIndex the last index that will not be sent to the follower again

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Briefly holds back a leader's commands, so that several groups can be backed up at one consistent
- * point in time.
+ * point in time. Each request to hold the commands back is called a <em>hold</em>, and has an id.
  */
 public final class WriteHolds {
   private final Set<Long> ids = new HashSet<>();
@@ -30,13 +30,16 @@ public final class WriteHolds {
     return !ids.isEmpty();
   }
 
-  /** Returns the waiting requests in their order, unless another hold is still in force. */
+  /**
+   * Ends this hold, and returns the waiting requests in order. Returns an empty list if another
+   * hold is still active.
+   */
   public List<ClientRequest> end(long id) {
     ids.remove(id);
     return ids.isEmpty() ? endAll() : List.of();
   }
 
-  /** Returns the waiting requests in their order. */
+  /** Ends all holds, and returns the waiting requests in order. */
   public List<ClientRequest> endAll() {
     ids.clear();
     return held.aborted("");

@@ -1,6 +1,6 @@
 /**
- * Requests of clients that wait for their result, and those that a follower forwards to the leader.
- * Start at {@link io.pekkoraft.role.request.PendingRequests}.
+ * Tracks client requests until their results are known, including the requests that a follower
+ * forwards to the leader. Start at {@link io.pekkoraft.role.request.PendingRequests}.
  */
 @InternalApi
 @NullMarked

@@ -31,7 +31,10 @@ public final class AbsentMembers {
     sharedIndex = Math.max(sharedIndex, index);
   }
 
-  /** Returns the highest index passed to {@link #allHave}, or 0 if the state is small. */
+  /**
+   * Returns the highest index passed to {@link #allHave}. Returns 0 if the state is small, because
+   * no log is kept for absent members then.
+   */
   public long sharedIndex() {
     return size.isLarge() ? sharedIndex : 0;
   }

@@ -9,8 +9,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the snapshot parts that are being written to disk, so that each reply can identify its
- * part. Several writes can be pending, even with parts from different leaders.
+ * Tracks the snapshot parts that are being written to disk, so that the reply to the leader after
+ * each write can name the message that it acknowledges. Several writes can be pending, even with
+ * parts from different leaders.
  */
 public final class ArrivingParts {
 

@@ -18,12 +18,16 @@ import java.util.List;
  */
 public final class LogBudget {
 
-  /** A status has no field for failing snapshots, so its reason reports them with this phrase. */
+  /**
+   * The phrase that appears in the reason of a member's status while snapshots fail. The status has
+   * no separate field for that condition.
+   */
   public static final String UNWRITABLE = "no snapshot can be written";
 
   /**
-   * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag,
-   * and then accepts no more commands, whether from clients or from the leader.
+   * The hard limit, as a multiple of the budget. A log reaches it when the member applies entries
+   * or writes snapshots too slowly. The log then accepts no more commands, whether from clients or
+   * from the leader.
    */
   private static final int MAX_BUDGET_FACTOR = UnloadRule.MAX_BUDGET_FACTOR;
 
@@ -44,7 +48,10 @@ public final class LogBudget {
   /** The state machine's error from the last snapshot attempt, or an empty string. */
   private String unwritable = "";
 
-  /** Entries up to this index hold erased data, so the next compaction must drop them. */
+  /**
+   * Entries up to this index may contain data that has since been erased from the state, so the
+   * next compaction must drop them.
+   */
   private long unwantedIndex;
 
   LogBudget(
@@ -100,8 +107,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full, also counting the commands that a failed member has unloaded
-   * beyond the disk limit.
+   * Returns whether the log is full. Unlike {@link #hasRoom}, this also counts the commands that a
+   * member has unloaded beyond the disk limit after it stopped applying entries.
    */
   boolean isExceeded() {
     return !hasRoom()
@@ -115,8 +122,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log has used half of any limit: in the heap, on disk, or for a lagging
-   * member.
+   * Returns whether the log has reached half of any of its limits: the heap limit, the disk limit,
+   * or the limit on the log that is kept for a lagging member.
    */
   boolean isHalfUsed() {
     return !isHalfEmpty()
@@ -134,7 +141,8 @@ public final class LogBudget {
   public boolean holdsBack(boolean stateIsComing) {
     boolean fillsHeap =
         !hasRoom() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
-    // The margin ensures that, if snapshots fail on all members, the leader throttles first.
+    // A follower's limit is higher than the leader's by maxUncommittedBytes. So if snapshots fail
+    // on all members, the leader throttles commands before a follower does.
     boolean isFull =
         fillsHeap || fillsDisk() || exceedsKeptLog(node.settings().maxUncommittedBytes());
     return isFull && !applying.needsMoreEntries(stateIsComing);
@@ -150,7 +158,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the state machine has failed to write its last snapshot, which is then retried.
+   * Returns whether the state machine's last attempt to write a snapshot has failed. A failed
+   * attempt is retried.
    */
   public boolean isUnwritable() {
     return !unwritable.isEmpty();
@@ -209,8 +218,8 @@ public final class LogBudget {
 
   /**
    * Returns whether the log is over budget, and a snapshot would free much of it. If most entries
-   * are unapplied, a snapshot would only slow the state machine down further. It also frees little
-   * while the log is kept on disk for another member.
+   * are unapplied, a snapshot would only slow the state machine down further. A snapshot also frees
+   * little while the log is kept on disk for another member.
    */
   boolean needsSnapshot(long appliedIndex, boolean followerCatchesUp) {
     RaftLog log = log();
@@ -225,22 +234,25 @@ public final class LogBudget {
   }
 
   private boolean isFull(boolean followerCatchesUp) {
-    // Compaction leaves half of the budget in use, so the interval is the other half.
+    // Compaction leaves half of the budget in use, so the log grows by the other half between two
+    // snapshots. Only that half is scaled by intervalShare, which staggers the members' snapshots.
     double rooms =
         followerCatchesUp ? LAGGING_FOLLOWER_FACTOR : (1 + stateSize.intervalShare()) / 2;
     return log().retainedBytes() > rooms * heapBytes(1);
   }
 
   /**
-   * Returns whether the settings require a snapshot, given the entries and the time since the last
-   * one.
+   * Returns whether the settings require a snapshot, given the number of entries and the time since
+   * the last snapshot.
    */
   boolean isDue(long entries, long nanos) {
     double share = stateSize.intervalShare();
     return node.settings().snapshots().isDue((long) (entries / share), (long) (nanos / share));
   }
 
-  /** Returns whether the log is full while other groups have reduced its budget. */
+  /**
+   * Returns whether the log is full, and its budget is reduced because other groups use the memory.
+   */
   boolean isCrowdedOut(boolean followerCatchesUp) {
     return heapBytes(1) < configuredBytes && isFull(followerCatchesUp);
   }
@@ -262,8 +274,9 @@ public final class LogBudget {
   }
 
   /**
-   * A follower that has stopped applying cannot shorten its log, and the group may need it for its
-   * majority. So it keeps the committed commands of a full log only on disk.
+   * Unloads committed commands if this follower has stopped applying entries and its log is full.
+   * Such a follower cannot shorten its log. It must still accept new entries, because the group may
+   * need this follower for a majority.
    */
   public void unloadIfStopped() {
     long passedOver = applying.passedOverIndex();
@@ -273,8 +286,9 @@ public final class LogBudget {
   }
 
   /**
-   * Returns the first index to keep after a snapshot. Older entries stay until they fill half of
-   * the budget, so that slightly lagging followers need no snapshot.
+   * Returns the first index to keep after a snapshot. Entries that the snapshot covers are kept as
+   * long as the log fits into half of the budget, so that slightly lagging followers need no
+   * snapshot.
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();
