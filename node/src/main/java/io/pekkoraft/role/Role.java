@@ -263,7 +263,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   final Role onPreVoteRequest(NodeId from, PreVoteRequest request) {
-    subsystems.staleDisk.greetUnanswered(from); // so that the real vote need not wait for it
+    subsystems.staleDisk.greetUnanswered(from); // starts the stale disk check before the real vote
     VoteVerdict verdict =
         permitsVoteFor(from, node.monotonicNanos())
             ? VoteRule.decidePreVote(state(), request.term(), request.last())

@@ -392,8 +392,7 @@ public final class MembershipChange {
    */
   private ReplacedMember replacedMember(PendingChange present, NodeId member) {
     Progress progress = replication.progress(member);
-    long beatNanos =
-        node.settings().heartbeatInterval().toNanos(); // send times may be a little ahead
+    long beatNanos = node.settings().heartbeatInterval().toNanos(); // send times may run ahead
     if (member.equals(node.self())
         || (progress != null && progress.ackedSentNanos() - present.sinceNanos - beatNanos > 0)) {
       return ReplacedMember.RUNS;
