@@ -48,7 +48,10 @@ public final class ClusterBenchmark {
   private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s | %s |%n";
   private static final PrintStream OUT = System.out;
 
-  /** True while a comparison may start further processes. Killing one ends the comparison. */
+  /**
+   * True while a comparison with another system may start more child processes. The shutdown hook
+   * keeps killing children until this is false; the comparison ends when it loses one of them.
+   */
   private static volatile boolean startsProcesses;
 
   private final Options options;
@@ -232,7 +235,7 @@ public final class ClusterBenchmark {
 
   private void describeRows() {
     OUT.printf(
-        "three members in %s; %d s a row of writes after %d s to warm up%n%n",
+        "three members in %s; %d s for each row of writes, after %d s to warm up%n%n",
         options.processes() == 3 ? "a process each, heap " + options.heap() : "one process",
         options.seconds(),
         options.warmUpSeconds());
@@ -273,7 +276,10 @@ public final class ClusterBenchmark {
     delete(directory("writes"));
   }
 
-  /** The two groups take turns, because the speed of a machine changes from minute to minute. */
+  /**
+   * Compares a group that uses the byte API with one that uses the typed API. The two take turns,
+   * because the speed of a machine changes from minute to minute.
+   */
   private void compareWithTyped() throws Exception {
     Load row = load(options.outstandingWrites(), options.payloadBytes(), options.seconds());
     double[] ratios = new double[options.typedRounds()];

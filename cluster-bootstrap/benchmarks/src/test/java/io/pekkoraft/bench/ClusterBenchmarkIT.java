@@ -40,7 +40,10 @@ class ClusterBenchmarkIT {
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
 
-  /** The first run of each system must leave no servers or files behind for the second. */
+  /**
+   * The journal and PostgreSQL run twice each. The first run must not leave servers or files behind
+   * that disturb the second.
+   */
   @Test
   void entities_without_sharding_are_compared_over_several_runs() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -49,7 +52,7 @@ class ClusterBenchmarkIT {
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
 
-  /** The run fails if either side writes faster than the delays allow. */
+  /** The benchmark itself fails if either system writes faster than the emulated delays allow. */
   @Test
   void the_core_is_compared_with_jgroups_raft_under_emulated_delays() {
     assertThat(

@@ -2,10 +2,10 @@ package io.pekkoraft.bench;
 
 import java.util.List;
 
-/** One of the two systems of a comparison. */
+/** One of the two systems that a benchmark compares. */
 interface Contender {
   /**
-   * The counters of all of its processes since their start.
+   * Counters that are summed over all processes of the system, since those processes started.
    *
    * @param jitNanos the part of the processor time that the JIT compilers used
    * @param waits voluntary context switches
@@ -15,12 +15,15 @@ interface Contender {
   record Totals(
       long cpuNanos, long jitNanos, long waits, long allocatedBytes, long writesAtLeader) {}
 
-  /** Returns when the load is over. */
+  /** Runs the load, and returns when it is over. */
   LoadResult run(Load load);
 
   Totals totals();
 
-  /** Runs the rows for a second each, in turn, so that the JIT compiles the code of all of them. */
+  /**
+   * Runs the given loads in turn for a second each, so that the JIT compiles the code that each of
+   * them uses.
+   */
   default void warmUp(List<Load> rows, int seconds) {
     for (int i = 0; i < seconds; i++) {
       run(rows.get(i % rows.size()).lasting(1000));

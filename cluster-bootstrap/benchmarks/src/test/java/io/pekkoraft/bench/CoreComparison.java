@@ -10,7 +10,7 @@ import java.util.List;
  * speed of a machine changes from minute to minute.
  */
 final class CoreComparison {
-  /** The JVM holds three members. */
+  /** The heap size of each measured JVM, which runs all three members of a group. */
   private static final String HEAP = "2g";
 
   private final Options options;

@@ -8,11 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** The emulated times of a flush and of a round trip, which {@code delays.c} imposes. */
+/**
+ * The emulated durations of a disk flush and of a network round trip. The C library {@code
+ * delays.c} imposes them on the processes that preload it.
+ */
 record Delays(double flushMillis, double roundTripMillis) {
   static final Delays NONE = new Delays(0, 0);
 
-  /** Compiles the library into a directory, and returns the prefix that runs a command with it. */
+  /**
+   * Compiles the library into a directory, and returns the command-line prefix that makes a process
+   * preload it.
+   */
   List<String> install(Path directory) throws IOException {
     if (equals(NONE)) {
       return List.of();
@@ -33,12 +39,15 @@ record Delays(double flushMillis, double roundTripMillis) {
     return List.of("env", "LD_PRELOAD=" + library);
   }
 
-  /** Refuses a result that is too fast, because Linux only warns if it cannot load the library. */
+  /**
+   * Fails if a result is faster than the delays allow. This can happen because Linux prints only a
+   * warning when it cannot preload the library.
+   */
   void check(LoadResult result) {
     if (result.p50Millis() < flushMillis + roundTripMillis) {
       throw new IllegalStateException(
           "a write took less than one flush and one round trip, so the delays are not in force."
-              + " Choose a --directory without spaces in its path, from which programs may run");
+              + " Choose a --directory that has no spaces in its path and allows programs to run");
     }
   }
 

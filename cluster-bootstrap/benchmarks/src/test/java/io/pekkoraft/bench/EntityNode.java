@@ -45,7 +45,7 @@ final class EntityNode {
 
   /**
    * Starts entities in a Cluster. The load goes only to those that Sharding has placed here, so
-   * that the traffic between the nodes is the journal's.
+   * that only the journal causes traffic between the nodes.
    */
   LoadProcess.Target startSharded() {
     ClusterSharding sharding = ClusterSharding.get(system);
@@ -58,7 +58,8 @@ final class EntityNode {
     Waiting.await("the shard coordinator knows all nodes")
         .ignoreExceptions()
         .until(() -> regions(sharding) == nodes);
-    // All nodes start the same ids. Each gets about a third of them, so there are some to spare.
+    // All nodes start the same entity ids, and each node gets about a third of them. Starting four
+    // times the wanted number therefore leaves some to spare.
     Waiting.await("this node has " + wanted + " entities")
         .pollInterval(Duration.ofSeconds(2))
         .until(

@@ -34,7 +34,10 @@ final class GrowingNode implements AutoCloseable {
 
   private static final int OUTSTANDING_EVENTS = 1000;
 
-  /** These entities start all shards before the measurement begins. */
+  /**
+   * The number of extra entities that are started before the measurement, so that all shards are
+   * already running.
+   */
   private static final int IDS_FOR_ALL_SHARDS = 500;
 
   /** Persists some events. The reply is the entity's total number of events. */
@@ -110,7 +113,10 @@ final class GrowingNode implements AutoCloseable {
     return PersistenceId.of(TYPE.name(), String.valueOf(number));
   }
 
-  /** Lets each of the first entities persist some events in one write. */
+  /**
+   * Makes each entity with a number below {@code entities} persist {@code events} events in one
+   * write.
+   */
   void appendToEach(int entities, int events) {
     repeat(entities, OUTSTANDING_EVENTS / events, number -> append(number, events));
   }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Compares the journal with pekko-persistence-jdbc on PostgreSQL. Each run starts one of them on
  * empty directories, measures it, and ends it. If both stayed running, one side's JIT compilers
- * would catch up during the other's turns, and would take its cores.
+ * would keep working while the other side is measured, and would take cores away from it.
  */
 final class JournalComparison {
   /** Each run is measured a second time, after this many additional warm-up periods. */
@@ -24,7 +24,10 @@ final class JournalComparison {
 
   private static final String SCHEMA = "/schema/postgres/postgres-create-schema.sql";
 
-  /** The turns of all runs of one system. */
+  /**
+   * The measurements of one system over all runs: those after the first warm-up, and those after
+   * the additional warm-ups.
+   */
   private record Stages(Turns early, Turns warm) {
     Stages(int seconds, Delays delays) {
       this(new Turns(seconds, delays), new Turns(seconds, delays));
@@ -92,7 +95,7 @@ final class JournalComparison {
     emptyDirectory();
   }
 
-  /** Starts a process for each port, and ends them after their turns. */
+  /** Starts a process for each port, and ends the processes after the measurements. */
   private void measure(
       List<Integer> ports,
       IntFunction<String> journal,
@@ -124,9 +127,10 @@ final class JournalComparison {
     try (InputStream schema =
         Objects.requireNonNull(JournalComparison.class.getResourceAsStream(SCHEMA))) {
       String script = new String(schema.readAllBytes(), StandardCharsets.UTF_8);
-      List.of(script.split(";", -1)).forEach(database::query); // some fail in a transaction
+      List.of(script.split(";", -1))
+          .forEach(database::query); // one at a time, because some fail inside a transaction
     }
-    // The defaults of these two are too small for a server that takes many writes.
+    // The defaults of these two settings are too small for a server that takes many writes.
     database.query("ALTER SYSTEM SET shared_buffers = '512MB'");
     database.query("ALTER SYSTEM SET max_wal_size = '4GB'");
     database.restartWithSynchronousStandby();

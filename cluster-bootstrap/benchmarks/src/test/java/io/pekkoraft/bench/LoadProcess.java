@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * A process of a {@link Contender}. It answers requests in the manner of {@link MemberProcess}, and
- * exits when its standard input closes.
+ * A child process that runs all or part of a {@link Contender}. It reads requests from its standard
+ * input and answers them as {@link MemberProcess} does, and exits when its standard input closes.
  */
 final class LoadProcess {
   /** The system that the process runs. */
@@ -21,7 +21,10 @@ final class LoadProcess {
     RAFT_GROUP,
     JGROUPS_GROUP,
     SHARDED_ENTITIES,
-    /** Only the first of several processes has entities. The others are members of its journal. */
+    /**
+     * Only the first of several processes has entities. The others only run members of the journal
+     * that those entities use.
+     */
     LOCAL_ENTITIES
   }
 
@@ -54,7 +57,7 @@ final class LoadProcess {
       System.err.println("a process of the comparison has failed:");
       e.printStackTrace(System.err);
     } finally {
-      Runtime.getRuntime().halt(1); // its data are about to be deleted
+      Runtime.getRuntime().halt(1); // no orderly shutdown, since the data will be deleted
     }
   }
 

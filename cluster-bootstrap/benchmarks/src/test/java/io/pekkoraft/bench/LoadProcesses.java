@@ -16,14 +16,18 @@ final class LoadProcesses implements Contender, AutoCloseable {
   private final ThreadCounters threads = new ThreadCounters();
   private long writesAtLeader;
 
-  /** Counts the loads of each size, so that a load with one writer rotates among the processes. */
+  /**
+   * Counts the loads so far by their number of outstanding requests. The count rotates the division
+   * of a load, so that the processes take turns at a load with only one writer.
+   */
   private final Map<Integer, Integer> loads = new HashMap<>();
 
   /**
    * Starts a process for each element of {@code settings}, and waits until all are ready.
    *
    * @param wrapper a prefix for the command of each process
-   * @param servers other processes whose processor time counts, with their descendants
+   * @param servers other processes, such as database servers, that count towards the totals
+   *     together with their descendants
    */
   LoadProcesses(
       LoadProcess.Kind kind,

@@ -30,7 +30,10 @@ record LoadResult(
         latency.getMaxValue() / 1e6);
   }
 
-  /** Adds a load that ran at the same time. Each latency is the worse of the two. */
+  /**
+   * Combines this result with that of a load that ran at the same time. Each latency is the worse
+   * of the two.
+   */
   LoadResult beside(LoadResult other) {
     return new LoadResult(
         writes + other.writes,

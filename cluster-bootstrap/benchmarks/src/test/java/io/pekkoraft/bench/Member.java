@@ -140,7 +140,10 @@ final class Member implements AutoCloseable {
     }
   }
 
-  /** Returns the flush count. The write-ahead log is certainly open once a command was applied. */
+  /**
+   * Returns the number of flushes of the write-ahead log. Returns 0 until a command has been
+   * applied, because the log may not be open before that.
+   */
   long flushes() {
     return counter.count() == 0
         ? 0

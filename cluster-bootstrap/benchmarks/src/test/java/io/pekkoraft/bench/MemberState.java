@@ -1,7 +1,7 @@
 package io.pekkoraft.bench;
 
 /**
- * A member's role and the state of its log.
+ * Whether a member leads, and the state of its log.
  *
  * @param applied the last entry that its state machine has applied
  * @param retained how many entries are in its log

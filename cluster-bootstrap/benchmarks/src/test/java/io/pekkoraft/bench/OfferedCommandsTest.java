@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The commands in {@code bin} take the arguments that each release's {@code offered-settings.conf}
- * lists. Only this module has the programs of all commands on its class path.
+ * Checks that the scripts in {@code bin} still accept the arguments of each release, which are
+ * listed in that release's {@code offered-settings.conf}. The test is in this module because no
+ * other has the main classes of all scripts on its class path.
  */
 @Tag("slow")
 class OfferedCommandsTest {
@@ -28,7 +29,7 @@ class OfferedCommandsTest {
 
   record Call(String command, List<String> arguments) {}
 
-  /** The file of 0.2.0 has the arguments of the first release too. */
+  /** Starts at release 0.2.0, because its file also lists the arguments of the first release. */
   static Stream<Call> calls() {
     return Release.since(Release.V0_2_0).stream()
         .map(release -> release.baselines().resolve("offered-settings.conf").toFile())
@@ -39,7 +40,10 @@ class OfferedCommandsTest {
         .distinct();
   }
 
-  /** The program complains only of the last argument, so it has understood the others. */
+  /**
+   * Appends an unknown argument. If the program complains about that one, it has accepted all
+   * arguments before it.
+   */
   @ParameterizedTest
   @MethodSource("calls")
   void each_command_takes_and_explains_its_arguments(Call call) throws IOException {

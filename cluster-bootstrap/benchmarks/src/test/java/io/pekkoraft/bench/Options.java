@@ -175,7 +175,10 @@ final class Options {
     return rowsGiven ? givenRows() : ROWS;
   }
 
-  /** The rows of {@code --outstanding} and {@code --payload}, or of their defaults. */
+  /**
+   * Returns one write load for each value of {@code --outstanding}, with the size from {@code
+   * --payload}. An omitted option has its default value.
+   */
   List<Load> givenRows() {
     return outstanding.stream().map(each -> row(each, payloadBytes)).toList();
   }
@@ -191,7 +194,7 @@ final class Options {
     return seconds;
   }
 
-  /** The length of a turn in a comparison. */
+  /** The duration of each single measurement in a comparison with another system. */
   int turnSeconds() {
     return Math.max(1, seconds);
   }
@@ -200,12 +203,12 @@ final class Options {
     return warmUpSeconds;
   }
 
-  /** How often the leader is killed. */
+  /** How many times the leader is killed. */
   int kills() {
     return processes == 3 ? kills : 0;
   }
 
-  /** How often all members are started again. */
+  /** How many times all members are restarted. */
   int restarts() {
     return processes == 3 ? restarts : 0;
   }
@@ -236,7 +239,9 @@ final class Options {
     return kindOfWrites;
   }
 
-  /** How often the byte API and the typed API take turns; 0 if they are not compared. */
+  /**
+   * The number of rounds that compare the byte API with the typed API; 0 if they are not compared.
+   */
   int typedRounds() {
     return typedRounds;
   }
@@ -253,7 +258,10 @@ final class Options {
     return Optional.ofNullable(large);
   }
 
-  /** The number that was given with the option of {@link #large}. */
+  /**
+   * The value of the option that selected the {@link #large} measurement, such as N in {@code
+   * --groups N}.
+   */
   int size() {
     return size;
   }

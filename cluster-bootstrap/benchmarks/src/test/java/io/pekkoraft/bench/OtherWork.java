@@ -53,12 +53,15 @@ public final class OtherWork {
         : process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
-  /** Returns the processor time of the thread with this directory in {@code /proc}. */
+  /** Returns the processor time of a thread, given its directory in {@code /proc}. */
   static long threadCpuNanos(Path thread) throws IOException {
     return ticksIn(thread, 2) * NANOS_PER_TICK;
   }
 
-  /** Sums the first {@code count} of the fields 14 to 17: utime, stime, cutime and cstime. */
+  /**
+   * Sums {@code count} fields of a {@code stat} file, starting at field 14. Fields 14 to 17 are
+   * utime, stime, cutime and cstime.
+   */
   private static long ticksIn(Path directory, int count) throws IOException {
     String stat = Files.readString(directory.resolve("stat"));
     // Field 2, the name, may contain spaces.

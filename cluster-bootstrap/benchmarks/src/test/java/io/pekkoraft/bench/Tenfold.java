@@ -24,7 +24,10 @@ import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
 
-/** Measures the journal at a usual size and at ten times that, each on a new node. */
+/**
+ * Measures the journal with a usual workload and with one that is ten times as large. Each
+ * measurement runs on a new node.
+ */
 final class Tenfold {
   private static final int EVENTS_OF_A_WRITE = 1000;
   private static final int LIVE_ROUNDS = 3;
@@ -56,7 +59,10 @@ final class Tenfold {
     rows.forEach(System.out::println);
   }
 
-  /** The usual size comes last, so that a cold JVM cannot lower the ratio. */
+  /**
+   * Measures the usual size last. On a cold JVM it would be slower, and the ratio of the tenfold
+   * time to the usual time would look too good.
+   */
   private void row(String name, int size, Scenario scenario) throws IOException {
     System.out.println("Measuring " + name + " ...");
     var unusedWarmUp = measure(scenario, size);

@@ -42,7 +42,9 @@ final class ThreadCounters {
     }
   }
 
-  /** Returns how often a thread has given up its core in order to wait. */
+  /**
+   * Returns the number of voluntary context switches, in which a thread gives up its core to wait.
+   */
   long waits() {
     return sum(waits);
   }

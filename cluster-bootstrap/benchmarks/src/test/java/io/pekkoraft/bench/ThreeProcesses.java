@@ -69,7 +69,7 @@ final class ThreeProcesses implements Group {
   int awaitComplete() {
     // No timeout, because the options allow a log of any length.
     return indexOfLeader(
-        Waiting.await("all have applied the same")
+        Waiting.await("all members have the same applied index")
             .forever()
             .until(
                 this::states,

@@ -11,9 +11,15 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** The measurements of one system in a comparison: some turns for each row of the table. */
+/**
+ * The measurements of one system in a comparison. Each row of the result table is one {@link Load},
+ * which is measured several times. One such measurement is called a <em>turn</em>.
+ */
 final class Turns {
-  /** A single sharded entity has one turn on each node. More turns would warm the JVMs up. */
+  /**
+   * With three turns, a load of a single sharded entity runs once on each of the three nodes. More
+   * turns would warm the JVMs up beyond the chosen warm-up time.
+   */
   private static final int TURNS_IN_A_RUN = 3;
 
   private record Turn(LoadResult result, Totals before, Totals after) {
@@ -62,7 +68,10 @@ final class Turns {
     this.delays = delays;
   }
 
-  /** Warms up, and then lets the rows alternate, so that all are measured at the same stage. */
+  /**
+   * Warms up, and then measures the loads in rotation, so that the JVMs are equally warm for all of
+   * them.
+   */
   void takeAfter(int warmUpSeconds, Contender contender, List<Load> loads) {
     contender.warmUp(loads, warmUpSeconds);
     for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 class TurnsTest {
   private static final Load ROW = Load.forMillis(64, 256, 0);
 
-  /** Confirms the given numbers of writes, each in a second of wall and processor time. */
+  /**
+   * A fake system that reports the next of the given write counts in each turn. Each turn takes one
+   * second of wall-clock time and one of processor time.
+   */
   private static final class Scripted implements Contender {
     private final long failures;
     private final List<Integer> writes;
@@ -34,7 +37,7 @@ class TurnsTest {
   }
 
   @Test
-  void the_ratio_is_the_median_of_the_turns_and_not_the_ratio_of_the_medians() {
+  void the_reported_ratio_is_the_median_of_each_turns_ratio_and_not_the_ratio_of_the_medians() {
     assertThat(turnsOf(300, 400, 800).beside("other", turnsOf(100, 800, 400)))
         .startsWith("medians of 3 turns of 1 s")
         .contains(
@@ -42,7 +45,7 @@ class TurnsTest {
   }
 
   @Test
-  void a_turn_with_failed_writes_gives_no_figure() {
+  void a_turn_with_failed_writes_is_rejected() {
     assertThatIllegalStateException()
         .isThrownBy(() -> new Turns(1, Delays.NONE).take(new Scripted(3, List.of(100)), ROW))
         .withMessageStartingWith("3 writes failed");
@@ -55,7 +58,7 @@ class TurnsTest {
   }
 
   @Test
-  void a_turn_that_is_faster_than_its_delays_gives_no_figure() {
+  void a_turn_that_is_faster_than_the_emulated_delays_allow_is_rejected() {
     assertThatIllegalStateException()
         .isThrownBy(() -> new Turns(1, new Delays(1, 0.3)).take(new Scripted(0, List.of(100)), ROW))
         .withMessageContaining("the delays are not in force");

@@ -22,7 +22,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
  * soon as the previous one is confirmed. A command contains only its send time.
  */
 final class Writers {
-  /** Starts an entity, and persists nothing. */
+  /** The command that only starts an entity. It persists nothing. */
   private static final long START = Long.MIN_VALUE;
 
   private static final long TIMEOUT_MILLIS = 30_000;

@@ -12,7 +12,8 @@ import java.util.Arrays;
  * Prints what many groups and their idle clients cost: {@code bin/benchmark --groups N} and {@code
  * --idle-clients N}.
  *
- * @param warmUp the JIT warm-up time, both after a start and under load
+ * @param warmUp the time allowed for JIT warm-up before an idle measurement and before a
+ *     measurement under load
  * @param measured how long idle processes are measured
  */
 public record ManyGroupsBenchmark(Path directory, int groups, Duration warmUp, Duration measured) {

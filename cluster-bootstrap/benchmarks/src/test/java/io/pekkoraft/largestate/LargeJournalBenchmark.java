@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.function.LongFunction;
 
 /**
- * Compares a journal of N persistence ids with one of N/10, and then grows the large one to three
- * members: {@code bin/benchmark --journal-ids N}.
+ * Compares a journal of N persistence ids with one of N/10, and then adds members to the large
+ * journal until it has three: {@code bin/benchmark --journal-ids N}.
  */
 public final class LargeJournalBenchmark {
   private static final int TURNS = 7;
@@ -50,7 +50,10 @@ public final class LargeJournalBenchmark {
         count, secondsSince(began), member.diskBytes() / 1e9, member.peakResidentMib());
   }
 
-  /** The time includes the start of the JVM, and ends with the first confirmed write. */
+  /**
+   * Kills and restarts the member. The printed time includes the start of the JVM, and ends with
+   * the first confirmed write.
+   */
   private void restart(LargeJournalProcess member) throws Exception {
     member.kill();
     long began = System.nanoTime();

@@ -13,12 +13,16 @@ import java.util.function.Function;
  * --state-mib N}. {@link BareFlushes} and {@link OtherWork} show whether the disk or the machine
  * was busy with something else.
  *
- * @param newcomerDirectory holds the data of the new members, perhaps on another disk
+ * @param newcomerDirectory the directory for the data of the new members, which may be on another
+ *     disk
  */
 public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mib) {
   private static final int WARM_UP_MIB = 64;
 
-  /** A bare flush that takes longer indicates a stall of the whole disk or machine. */
+  /**
+   * If a flush by {@link BareFlushes} takes longer than this, the whole disk or machine has
+   * stalled.
+   */
   private static final Duration STALL = Duration.ofMillis(40);
 
   /** A measured period, which begins when the record is created. */
@@ -54,7 +58,7 @@ public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mi
 
       settle(group);
       group.newcomer.start();
-      group.write(true); // answered when its JVM has started
+      group.write(true); // returns only when the newcomer's JVM has started
       Phase catchingUp = new Phase(kind + ", catching up");
       group.killLeaderDuringFetch(mib);
       group.awaitVotes(group.newcomer);
@@ -73,7 +77,7 @@ public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mi
       group.snapshots();
       group.founders.get(i).lead();
       guest.start();
-      guest.status(); // answered when its JVM has started
+      guest.status(); // returns only when the guest's JVM has started
       group.write(true);
       group.awaitVotes(guest);
       guest.remove();
@@ -83,8 +87,9 @@ public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mi
   }
 
   /**
-   * Takes snapshots now, so that none is due in the next phase. All founders would write theirs to
-   * the same disk at once, which would distort the measurement.
+   * Takes snapshots now, so that none is due in the next phase. Otherwise all founders would write
+   * their snapshots to the same disk at once during that phase, which would distort the
+   * measurement.
    */
   private void settle(LargeGroup group) throws Exception {
     group.write(false);

@@ -4,8 +4,8 @@ import io.pekkoraft.largestate.LargeGroup.Member;
 import java.nio.file.Path;
 
 /**
- * Prints what a snapshot, a new member and a restart cost with a map in the heap: {@code
- * bin/benchmark --keys N}. The times leave out the start of the JVM and of Pekko.
+ * Prints how long a snapshot, adding a member and a restart take when the state is a map on the
+ * heap: {@code bin/benchmark --keys N}. The times leave out the start of the JVM and of Pekko.
  */
 public final class ManyKeysBenchmark {
   private ManyKeysBenchmark() {}
@@ -24,7 +24,7 @@ public final class ManyKeysBenchmark {
       for (Member founder : group.founders) {
         long began = System.nanoTime();
         founder.snapshot();
-        snapshot = secondsSince(began); // the last one counts: it overlaps no earlier snapshot
+        snapshot = secondsSince(began); // keep the last time, which no other snapshot disturbs
       }
       double install = start(group, group.newcomer);
       group.newcomer.kill();

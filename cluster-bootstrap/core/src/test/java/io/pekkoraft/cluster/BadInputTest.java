@@ -192,7 +192,8 @@ class BadInputTest {
       CompletableFuture<OperatorException> failed = new CompletableFuture<>();
       RaftMember twin =
           member(systems.start("c", more + "\npekko-raft.node.id = b"), failed::complete);
-      // The message depends on whether the duplicate is detected during formation or at the join.
+      // The message depends on whether the duplicate is detected while the group forms or when it
+      // tries to join.
       assertThat(failed.orTimeout(60, TimeUnit.SECONDS).join().getMessage())
           .containsPattern("\\bb\\b");
       assertThat(twin.status().toCompletableFuture().join().role()).isEqualTo(Role.FAILED);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups in the actor systems of a real Pekko Cluster. */
+/** Tests groups that run in the actor systems of a real Pekko Cluster. */
 @Tag("slow")
 class BesideClusterTest {
   @TempDir Path temp;
@@ -32,8 +32,8 @@ class BesideClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"configuration", "cluster"})
-  void without_the_first_seed_node_the_cluster_stays_down_and_the_group_serves(String from)
-      throws IOException {
+  void without_the_first_seed_node_the_cluster_does_not_form_but_the_group_commits_writes(
+      String from) throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       String members = from.equals("cluster") ? systems.named() : systems.listed();
       String more =

@@ -254,7 +254,7 @@ final class BlockingCallbackTest {
   }
 
   @Test
-  void direct_completion_runs_callbacks_on_the_thread_that_has_the_answer() throws Exception {
+  void direct_completion_runs_callbacks_on_the_thread_that_produces_the_answer() throws Exception {
     ActorSystem<Void> system = start("pekko-raft.direct-completion = on");
     RaftGroup group = awaitLeader(PekkoRaft.get(system).start("counter", new Counter()));
     List<String> threads = new ArrayList<>();

@@ -75,7 +75,7 @@ class CurrentBackupTest {
   }
 
   @Test
-  void an_isolated_member_makes_only_a_stale_backup_and_a_fuller_backup_is_preferred()
+  void an_isolated_member_makes_only_a_stale_backup_and_a_restore_prefers_the_more_complete_backup()
       throws IOException {
     cluster.isolate(follower);
     long confirmed = write("order 1");

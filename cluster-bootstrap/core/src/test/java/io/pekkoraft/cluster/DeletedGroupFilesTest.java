@@ -63,7 +63,7 @@ class DeletedGroupFilesTest {
               .stop(timeout)
               .thenApply(stopped -> raft.start("counter", new Counter())) // the data stays
               .thenCompose(again -> again.stop(timeout))
-              .thenCompose(stopped -> raft.delete("counter", timeout)); // this process's data goes
+              .thenCompose(stopped -> raft.delete("counter", timeout)); // the local data is deleted
       await(deleted);
       assertThat(data.resolve("group-counter")).doesNotExist();
     }

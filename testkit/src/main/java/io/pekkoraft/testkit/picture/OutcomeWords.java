@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.picture;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.testkit.picture.Recording.Answer;
 
-/** Describes the outcome of a request in a picture. */
+/** Describes the outcome of a request for the diagram that {@link Page} draws. */
 final class OutcomeWords {
   private OutcomeWords() {}
 

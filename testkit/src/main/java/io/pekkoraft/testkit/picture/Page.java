@@ -17,9 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders a recording as one self-contained HTML file, which needs no network and no server. The
- * same recording always gives the same bytes. The script {@code model.js} reads the data that this
- * class writes.
+ * Renders a {@link Recording} of a run as one self-contained HTML file, which needs no network and
+ * no server. The same recording always gives the same bytes. The script {@code model.js} reads the
+ * data that this class writes.
  *
  * @param title a description of the run
  * @param invariant the name of the violated invariant, or an empty string

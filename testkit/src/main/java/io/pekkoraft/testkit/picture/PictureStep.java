@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One step of a recording, with its notes and state changes. */
+/** One step of a {@link Recording}, with its notes and state changes. */
 final class PictureStep {
-  /** A change of a lane's state. */
+  /** A change to one field in the state of a lane. Each participant of a run has one lane. */
   record Change(int lane, int field, @Nullable Object value) {}
 
   final long number;

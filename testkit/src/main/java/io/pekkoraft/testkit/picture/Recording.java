@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * lane, the messages between lanes, and the state of each lane after each step.
  *
  * <p>Its size is bounded: only the latest steps are kept, and older ones are merged into the state
- * with which the picture begins. Only the thread of the run may use a recording.
+ * with which the recording begins. Only the thread of the run may use a recording.
  */
 @StableApi
 public final class Recording {
@@ -83,7 +83,7 @@ public final class Recording {
     }
   }
 
-  /** One copy of a message, from its sending to its end. */
+  /** One copy of a message, from the time it is sent until it meets its {@link Fate}. */
   public static final class Message {
     final int kind;
     final int from;
@@ -186,7 +186,8 @@ public final class Recording {
    *     later
    * @param fields the names of the values in a lane's state
    * @param kinds the kinds of messages. More can be added later
-   * @param maxSteps how many steps are kept, which also bounds everything else that is kept
+   * @param maxSteps how many steps are kept. Messages and other items that ended before the oldest
+   *     of these steps are discarded too
    */
   public Recording(List<String> lanes, List<String> fields, List<Kind> kinds, int maxSteps) {
     this.fields = List.copyOf(fields);
@@ -334,7 +335,7 @@ public final class Recording {
     return message;
   }
 
-  /** Records that a message ends without being handled. */
+  /** Records the final fate of a message that no step handles, such as a lost one. */
   public void end(Message message, Fate fate, long timeNanos) {
     message.fate = fate;
     message.endNanos = timeNanos;
@@ -404,12 +405,12 @@ public final class Recording {
     return messages.size() + operations.size() + bands.size();
   }
 
-  /** Extends the recording to this time, even though nothing has happened. */
+  /** Extends the recording to this time, even if nothing has happened since the last step. */
   public void until(long timeNanos) {
     endNanos = Math.max(endNanos, timeNanos);
   }
 
-  /** Sets the time of day at which the run's clock was zero. A simulated run has none. */
+  /** Sets the time of day at which the run's clock was zero. A simulated run has no time of day. */
   public void beganAt(Instant timeOfDay) {
     origin = timeOfDay;
   }

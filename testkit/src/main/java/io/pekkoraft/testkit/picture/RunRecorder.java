@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the events of a simulated run into a {@link Recording}, in which each member has a lane.
- * This base class of both simulators' recorders groups events into steps, describes decisions and
- * answers, and keeps a {@link MemberRow} for each lane. A subclass translates the events of its
- * simulator, and reads the state of its members.
+ * This is the base class of the recorders for the engine and the full-stack simulator. It groups
+ * events into steps, describes decisions and answers, and keeps a {@link MemberRow} for each lane.
+ * A subclass translates the events of its simulator, and reads the state of its members.
  *
  * <p>By default, all activity on one lane at one instant is one step. A simulator can instead
  * delimit a step with {@link #beginEvent} and {@link #endStep}.
@@ -203,7 +203,7 @@ public abstract class RunRecorder implements Recorder {
     };
   }
 
-  /** The message that has just arrived is refused. */
+  /** Records that the member refuses the message that has just arrived. */
   protected final void recordRefusal(int lane, String prefix, IdentityRule.Verdict verdict) {
     if (continuesStep(lane)) {
       recording.refused();
@@ -211,7 +211,10 @@ public abstract class RunRecorder implements Recorder {
     tell(lane, Sort.OWN, prefix + "not let in: " + verdict);
   }
 
-  /** Records the text as a separate step, unless that would split an event. */
+  /**
+   * Records the text as a separate step. After {@link #beginEvent}, it becomes a note of the open
+   * step instead.
+   */
   private void standOut(int lane, String text) {
     if (inEvent) {
       recording.note(text);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the acknowledgements that followers send to their leaders (invariants I13 and I14). A
- * leader's flush notice counts as an acknowledgement of its own log.
+ * leader's {@link FlushNotice} is checked in the same way, because it says how much of the leader's
+ * own log is on disk.
  */
 public final class AcknowledgementSafety<M> {
   /** The number of appends remembered per follower, which is far more than can be in flight. */
@@ -155,7 +156,10 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** Forgets a member's appends at a restart, because the new process has received none. */
+  /**
+   * Forgets the appends that were sent to a member. Call this at its restart, because the new
+   * process has received none.
+   */
   public void forgetAppends(M follower) {
     offers.remove(follower);
   }

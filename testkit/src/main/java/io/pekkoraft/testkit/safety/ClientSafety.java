@@ -60,7 +60,7 @@ public final class ClientSafety<K> {
     }
   }
 
-  /** A client was told that its command has no effect, now or later. */
+  /** Records that a client was told that its command has failed and will never take effect. */
   public void failed(K command) {
     Tally tally = tally(command);
     tally.failed++;
@@ -70,7 +70,7 @@ public final class ClientSafety<K> {
   }
 
   /**
-   * A client was told that its command is committed at an index.
+   * Checks an answer that tells a client that its command is committed at an index.
    *
    * @param isResult whether the answer is what the state machine returned at that index
    */
@@ -105,7 +105,9 @@ public final class ClientSafety<K> {
     return effects.get(command);
   }
 
-  /** A read is answered with the state at an index. */
+  /**
+   * Checks that a read, answered from the state at {@code index}, sees the entry {@code mustSee}.
+   */
   public void readAnswered(K read, long index, long mustSee) {
     if (index < mustSee) {
       violations.report(

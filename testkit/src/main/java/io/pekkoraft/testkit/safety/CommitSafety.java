@@ -28,7 +28,7 @@ public final class CommitSafety<M> {
    * Checks that a new leader's log contains the given entry, which was acknowledged to a client
    * earlier.
    *
-   * @param chainHash the entry's chain hash, or null if the caller does not know it
+   * @param chainHash the hash of the log up to that entry, or null if the caller does not know it
    */
   public void leadsAfterAnswer(M leader, LogView log, long index, @Nullable Long chainHash) {
     if (!(chainHash == null ? log.holds(index) : log.has(index, chainHash))) {
@@ -71,7 +71,10 @@ public final class CommitSafety<M> {
     }
   }
 
-  /** Checks the order of a member's indexes. */
+  /**
+   * Checks that a member's snapshot index and applied index do not exceed its commit index, and
+   * that the commit index is within its log.
+   */
   public void indexes(M member, long snapshot, long applied, long commit, long last) {
     if (snapshot > commit || applied > commit || commit > last) {
       violations.report(

@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks changes to logs (invariants I2, I3 and I15). Two logs with the same chain hash at an index
- * are equal up to that index, so comparing one entry compares the whole prefix.
+ * Checks changes to logs (invariants I2, I3 and I15). An entry's <em>chain hash</em> covers that
+ * entry and all earlier ones. So two logs with the same chain hash at an index are equal up to that
+ * index.
  */
 public final class LogSafety<M> {
   private final Violations<M> violations;

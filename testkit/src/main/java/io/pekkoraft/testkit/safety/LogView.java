@@ -4,7 +4,10 @@ import io.pekkoraft.state.RaftLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A possibly partial view of a log for the checks, taken from memory, a disk or messages. */
+/**
+ * A view of a log for the safety checks. It is taken from memory, a disk or messages, and may be
+ * incomplete.
+ */
 public interface LogView {
   /** A log of which nothing is known. */
   LogView UNKNOWN = of(Map.of());
@@ -12,7 +15,10 @@ public interface LogView {
   /** Whether the log has an entry at this index, or a snapshot that includes it. */
   boolean holds(long index);
 
-  /** The chain hash at an index; null if there is no such entry, or it was compacted. */
+  /**
+   * The chain hash at an index, which covers the log up to that entry. It is null if there is no
+   * such entry, or if the entry was compacted.
+   */
   @Nullable Long hash(long index);
 
   /** Whether the log has this entry, or a snapshot that includes its index. */

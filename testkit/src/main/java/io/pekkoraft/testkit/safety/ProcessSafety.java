@@ -20,7 +20,7 @@ public final class ProcessSafety<M> {
     this.violations = violations;
   }
 
-  /** A member starts again. */
+  /** Records that a member starts again, in a new process. */
   public void started(M member) {
     presentBootIds.remove(member);
   }

@@ -13,7 +13,8 @@ public final class Quorums {
   private Quorums() {}
 
   /**
-   * Returns whether a majority of the voters match. A joint configuration needs both majorities.
+   * Returns whether a majority of the voters satisfy the predicate. A joint configuration needs
+   * both majorities.
    */
   public static boolean isMajority(Configuration members, Predicate<NodeId> counts) {
     return isMajority(members.voters(), counts)

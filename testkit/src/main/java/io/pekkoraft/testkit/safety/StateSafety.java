@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 
 /**
  * Checks the states of state machines and their snapshots (invariants I5 and I27). The first member
- * that applies an entry sets the expected result and state. The caller supplies the report, because
- * only the caller can describe the states.
+ * that applies an entry sets the expected result and state. The caller supplies the text that
+ * reports a violation, because only the caller can describe the states.
  */
 public final class StateSafety<M> {
   private static final String AGREE = "I5 all state machines agree";

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the steps that define names, let time pass, check conditions and control the trace. */
+/**
+ * Parses the steps of a scenario file that define names, let time pass, check conditions and
+ * control the trace.
+ */
 final class CheckVerbs {
   private final ScenarioNames names;
   private final MemberArguments members;
@@ -40,8 +43,8 @@ final class CheckVerbs {
   }
 
   /**
-   * Elects a leader, commits a command of the built-in state and waits for convergence, without
-   * trace output.
+   * Parses a step that elects a leader and waits until the members converge, without trace output.
+   * If the run uses the built-in state machine, the step also commits one command.
    */
   private static Step formed(Words words) {
     words.expect("formed");

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the steps that send client requests. */
+/** Parses the steps of a scenario file that send client requests. */
 final class ClientVerbs {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   static final int BYTES = 16;

@@ -11,7 +11,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Parses conditions, such as {@code L is leader}, {@code commit(F) = 5} or {@code x committed}. */
+/**
+ * Parses the conditions of a scenario file, such as {@code L is leader}, {@code commit(F) = 5} or
+ * {@code x committed}.
+ */
 final class Conditions {
 
   /** A predicate on a run. */

@@ -7,7 +7,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the steps that inject faults into links, processes, disks and clocks. */
+/**
+ * Parses the steps of a scenario file that inject faults into links, processes, disks and clocks.
+ */
 final class FaultVerbs {
 
   /** An action on one direction of a link. */
@@ -53,7 +55,10 @@ final class FaultVerbs {
 
   // --- links
 
-  /** Parses {@code a | b c} for both directions between two sides, or {@code a -> b} for one. */
+  /**
+   * Parses the links that an action affects. {@code a | b c} means both directions between the two
+   * sides, and {@code a -> b} means one direction.
+   */
   private Step links(Words words, OnLink action) {
     Function<Run, List<String>> left = members.some(words);
     boolean oneWay = words.skip("->");

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the step that injects a fabricated message. Omitted terms and log positions default to
- * those of the receiver.
+ * Parses the scenario step that injects a fabricated message. Omitted terms and log positions
+ * default to those of the receiver.
  */
 final class InjectVerb {
   private static final String OUTSIDER = "outsider";

@@ -7,15 +7,20 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A command, a query or a reply as a scenario writes it, such as {@code Book("ann", [1, 2])}.
+ * A command, a query or a reply as it is written in a scenario file, such as {@code Book("ann", [1,
+ * 2])}.
  *
- * @param text the digits, the name or the text without its quotes; empty for other forms
- * @param parts the arguments, the elements or the entries; an entry has a key and a value
+ * @param text the digits of a number, a name, or a text without its quotes; empty for other forms
+ * @param parts the arguments after a name, the elements of a list or set, the entries of a map, or
+ *     the key and value of an entry
  */
 record Literal(Form form, String text, List<Literal> parts) {
   static final Literal NULL = new Literal(Form.NAME, "null", List.of());
 
-  /** The kinds of literals. A set is written as a list, so only a reply has the form of a set. */
+  /**
+   * The kinds of literals. A scenario file writes a set like a list, so {@code SET} occurs only in
+   * literals that are made from actual replies.
+   */
   enum Form {
     NUMBER,
     TEXT,
@@ -67,7 +72,10 @@ record Literal(Form form, String text, List<Literal> parts) {
     return parts;
   }
 
-  /** Returns whether a reply is this value. The order within sets and maps does not count. */
+  /**
+   * Returns whether a reply matches this expected value. The order within sets and maps does not
+   * count.
+   */
   boolean matches(Literal reply) {
     if (form != (reply.form == Form.SET ? Form.LIST : reply.form)) {
       return false;

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the steps that hold, delay, drop, repeat, reorder or inject messages, and the steps that
- * hold disk writes.
+ * Parses the scenario steps that hold back, delay, drop, repeat, reorder or inject messages, and
+ * the steps that hold back disk writes.
  */
 final class MessageVerbs {
   private final MemberArguments members;

@@ -73,7 +73,10 @@ final class NaiveGroup {
     return envelope;
   }
 
-  /** Moves the second reading ahead, so that the leader's last message seems old. */
+  /**
+   * Returns a later time for the second clock reading after a vote request has arrived, so that the
+   * leader's last message seems old.
+   */
   long clock(SimulatedMember node, long honest) {
     if (asked != node || ++clockReads < 2) {
       return honest;

@@ -7,8 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scenario keywords for the outcomes of requests and transfers. They follow the API's names.
- * The outcome of a request that an application's state has answered is the reply, as a {@link
+ * The scenario keywords for the outcomes of requests and transfers. They follow the API's names. If
+ * an application's state machine has answered a request, the outcome is its reply, as a {@link
  * Literal}.
  */
 final class Outcomes {
@@ -63,7 +63,7 @@ final class Outcomes {
         : text(outcome);
   }
 
-  /** Like {@link #text}, with the reply or with the reason for a rejection. */
+  /** Like {@link #text}, but also shows the reply, or the reason for a rejection. */
   static String explained(@Nullable Object outcome) {
     if (outcome instanceof Literal reply) {
       return "replied " + reply;

@@ -19,7 +19,8 @@ import scala.Product;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Turns replies into literals. Sets and maps are sorted, so that a trace is the same in every JVM.
+ * Turns an application's replies into {@link Literal}s. Sets and maps are sorted, so that a trace
+ * is the same in every JVM.
  */
 final class ReplyLiterals {
   private ReplyLiterals() {}
@@ -67,7 +68,8 @@ final class ReplyLiterals {
   }
 
   /**
-   * Returns whether the fields of a class are internals of a library, which say nothing to a test.
+   * Returns whether a class or one of its superclasses belongs to a library. The fields of such a
+   * class are internals that are of no use to a test.
    */
   private static boolean isOfLibrary(Class<?> type) {
     return Stream.of("java.", "scala.", "org.apache.pekko.", "com.google.protobuf.")

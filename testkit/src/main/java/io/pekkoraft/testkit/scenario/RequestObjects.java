@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the application's commands and queries from literals. The declared types decide what a
- * literal becomes. A literal that does not fit causes an {@link IllegalArgumentException}.
+ * Builds the application's commands and queries from the {@link Literal}s in a scenario file. The
+ * declared type of a handler's or constructor's parameter decides which object a literal becomes. A
+ * literal that does not fit causes an {@link IllegalArgumentException}.
  */
 final class RequestObjects {
   private RequestObjects() {}
@@ -102,8 +103,8 @@ final class RequestObjects {
   }
 
   /**
-   * Lets a type such as {@code Long}, {@code UUID} or an enum parse a text. Returns null if it
-   * cannot.
+   * Parses the literal's text with a factory method or constructor of the type, such as {@code
+   * Long}, {@code UUID} or an enum. Returns null if that fails.
    */
   private static @Nullable Object parsed(Literal literal, Class<?> type) {
     String text = literal.text();
@@ -131,8 +132,8 @@ final class RequestObjects {
   }
 
   /**
-   * Builds an instance of the class that the literal names, among the given types and their
-   * subtypes.
+   * Builds an instance of the class that the literal names. That class must be one of the given
+   * types or a subtype of one.
    */
   private static Object named(Literal literal, List<Class<?>> types) {
     if (literal.form() != Literal.Form.NAME) {
@@ -159,7 +160,10 @@ final class RequestObjects {
     return type.getName().replace('$', '.');
   }
 
-  /** Returns the concrete classes of a type that it permits, or that are nested beside it. */
+  /**
+   * Returns the concrete classes among the type and its subtypes. It finds the permitted subtypes
+   * of a sealed type, and otherwise the subtypes within the same top-level class.
+   */
   private static Stream<Class<?>> subtypes(Class<?> type) {
     Stream<Class<?>> near =
         type.isSealed()

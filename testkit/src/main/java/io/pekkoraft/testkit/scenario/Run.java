@@ -38,7 +38,8 @@ final class Run {
   }
 
   /**
-   * Returns the failure of an expectation. The second argument is a clause about the present state.
+   * Returns the error for an unmet expectation. {@code found} is a clause that describes the actual
+   * state.
    */
   AssertionError unmet(String expected, String found) {
     return new AssertionError(
@@ -53,7 +54,7 @@ final class Run {
 
   // --- names
 
-  /** Returns a member's letter with its aliases, such as {@code b (F)}. */
+  /** Returns a member's one-letter name with its aliases, such as {@code b (F)}. */
   String label(String member) {
     List<String> aliases =
         members.keySet().stream()

@@ -33,7 +33,7 @@ public final class Scenario {
   /** Some editors put this mark at the start of a file. */
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-  /** A line other than a trace line. Comments and setup lines have no step. */
+  /** A line other than a trace line. The step is null for comments and setup lines. */
   private record Line(int number, String text, @Nullable Step step) {}
 
   private final String file;
@@ -69,7 +69,7 @@ public final class Scenario {
     return parse(file, RaftTestKit.protocol());
   }
 
-  /** Like {@link #parse(Path)}, for the state of the given kit. */
+  /** Like {@link #parse(Path)}, for a scenario that runs the given kit's replicated state. */
   static Scenario parse(Path file, RaftTestKit kit) {
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));

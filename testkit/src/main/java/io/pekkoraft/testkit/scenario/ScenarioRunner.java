@@ -32,9 +32,9 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Runs a scenario, and compares its trace with the one in the file. If the scenario has a {@code
-   * seeds} line, it is also run with that many seeds. In those runs all steps must pass, but the
-   * trace is not compared.
+   * Runs a scenario, and compares its trace with the one in the file. If the scenario has a line
+   * {@code seeds n}, it is also run with the seeds 1 to n. In those runs all steps must pass, but
+   * the trace is not compared.
    *
    * @throws ScenarioSyntaxException if the file cannot be parsed
    * @throws AssertionError if a step fails or the trace differs
@@ -44,7 +44,7 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Like {@link #check(Path)}, with the state of the given kit.
+   * Like {@link #check(Path)}, for a scenario that runs the given kit's replicated state.
    *
    * @param replay the command that runs this scenario alone
    */
@@ -74,7 +74,10 @@ public final class ScenarioRunner {
     }
   }
 
-  /** Runs one seed, and writes a picture if it fails; see {@link Pictures}. */
+  /**
+   * Runs the scenario with one seed, and writes a diagram of the run if it fails; see {@link
+   * Pictures}.
+   */
   private static ScenarioResult check(Scenario scenario, long seed, String replay) {
     return Pictures.ofSimulator(
         scenario.file() + (seed == 0 ? "" : "-seed-" + seed),

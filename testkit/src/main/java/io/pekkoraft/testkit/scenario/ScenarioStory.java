@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the steps of a run with their trace, and tells the last of them on one screen if the run
- * fails.
+ * Collects the steps of a run with their trace, so that the report of a failed run can show the
+ * last steps on one screen.
  */
 final class ScenarioStory implements SimulationListener {
   private static final int MAX_LINES = 24;
@@ -46,7 +46,7 @@ final class ScenarioStory implements SimulationListener {
   /**
    * Returns the report of a failed step.
    *
-   * @param failed names the step, and has the reason as its cause
+   * @param failed the failure, whose message names the step and whose cause gives the reason
    * @param seed the seed of the run, or 0 if it has fixed timing
    */
   ScenarioFailure report(ScenarioFailure failed, Run run, long seed, String replay) {
@@ -60,7 +60,8 @@ final class ScenarioStory implements SimulationListener {
       report.add("    " + run.label(member) + "  " + CheckVerbs.statusOf(run.stage, member));
     }
     report.add("  replay: " + replay);
-    // Only an exception of the application has a stack trace that adds to the report.
+    // Attach only the application's own exception, because other stack traces add nothing to the
+    // report.
     return new ScenarioFailure(String.join("\n", report), why.getCause());
   }
 

@@ -50,8 +50,8 @@ public final class ScenarioTests {
   /**
    * Like {@link #in(Path)}, for scenarios that send commands and queries to your replicated state.
    *
-   * @param kit a kit from {@link RaftTestKit#replicating}. It supplies the state, its serializers
-   *     and the way to compare it. Each file sets its own members, settings, clocks and seeds
+   * @param kit a kit from {@link RaftTestKit#replicating}. It supplies the state, the serializers
+   *     and the way to compare states. Each file sets its own members, settings, clocks and seeds
    * @throws IllegalArgumentException if the kit runs no replicated state
    */
   public static Stream<DynamicNode> in(Path folder, RaftTestKit kit) {
@@ -65,7 +65,8 @@ public final class ScenarioTests {
   }
 
   /**
-   * Refuses a folder that would test nothing. {@link #ONLY} may select a file of another folder.
+   * Refuses a folder without scenario files. The check is skipped if {@link #ONLY} is set, because
+   * that property may select a file in another folder.
    */
   private static void requireScenarios(Path folder) {
     if (System.getProperty(ONLY, "").isEmpty() && files(folder).isEmpty()) {

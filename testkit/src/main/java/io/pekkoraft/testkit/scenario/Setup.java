@@ -66,7 +66,8 @@ final class Setup {
   }
 
   /**
-   * Adds an action to run before the members start. Invalid values are reported with their line.
+   * Adds an action to run before the members start. If the action rejects a value, the error names
+   * the line of the scenario file.
    */
   private void prepare(Words words, Consumer<Stage> preparation) {
     preparations.add(

@@ -268,7 +268,10 @@ public final class Stage {
     return node(member).state().snapshotIndex();
   }
 
-  /** Returns the index at which the state machine has stopped, or 0 if it has not stopped. */
+  /**
+   * Returns the index of the entry at which the state machine has stopped applying, or 0 if it has
+   * not stopped.
+   */
   public long stoppedAt(String member) {
     return node(member).stoppedAt();
   }
@@ -298,7 +301,10 @@ public final class Stage {
     return simulation.counters().get(kind);
   }
 
-  /** Returns whether these members are running, and have stored and applied the same whole log. */
+  /**
+   * Returns whether these members are running, have the same log, and have stored and applied all
+   * of it.
+   */
   public boolean isConverged(List<String> members) {
     SimulatedMember first = node(members.get(0));
     if (!first.isRunning()) {

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** Holds, delays, drops and injects the messages of a {@link Stage}. */
+/** Holds back, delays, drops and injects the messages of a {@link Stage}. */
 @InternalApi
 public final class StageMessages {
   private static final long LIE = 1_000;

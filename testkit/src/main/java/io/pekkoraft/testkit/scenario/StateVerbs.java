@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the requests to an application's replicated state. They go through the same handles as
- * those of a Java test, so they wait for a leader and are retried.
+ * Parses the scenario steps that send requests to an application's replicated state. As in a Java
+ * test, the requests go through a {@link ReplicatedRef}, so they wait for a leader and are retried.
  */
 final class StateVerbs {
   private final Replicated<?> definition;
@@ -89,7 +89,9 @@ final class StateVerbs {
     };
   }
 
-  /** Parses the optional timeout of a request. */
+  /**
+   * Parses the optional timeout of a request, and returns the member's handle with that timeout.
+   */
   private Function<Run, ReplicatedRef<?>> handle(Function<Run, String> member, Words words) {
     Duration timeout = words.skip("within") ? words.duration() : null;
     return run -> {
@@ -98,7 +100,10 @@ final class StateVerbs {
     };
   }
 
-  /** Gives the outcome of a request its name, if it has one, and returns a supplier of it. */
+  /**
+   * Returns a supplier of the request's outcome. If the request has a name, the outcome is also
+   * registered under that name.
+   */
   private static Supplier<@Nullable Object> track(
       Run run, String name, CompletionStage<?> request) {
     AtomicReference<@Nullable Object> outcome = new AtomicReference<>();
@@ -109,7 +114,8 @@ final class StateVerbs {
             run.trace.tell(StageTrace.Kind.REQUESTS, name, Outcomes.explained(outcome.get()));
           }
         };
-    // The request ends in an event of its own, because a stage would swallow an exception.
+    // The outcome is handled in a separate simulation event, because the CompletionStage would
+    // swallow an exception thrown by its callback.
     var unused =
         request.whenComplete(
             (reply, thrown) -> run.stage.simulation().schedule(0, () -> end.accept(reply, thrown)));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The words of one line, read from left to right. */
+/** The words of one line of a scenario file, read from left to right. */
 final class Words {
   private static final Pattern WORD =
       Pattern.compile(
@@ -149,7 +149,7 @@ final class Words {
     return Long.parseLong(words.get(next++));
   }
 
-  /** Takes a text in double quotes, which has the escapes of Java. */
+  /** Takes a text in double quotes, and translates the Java escape sequences in it. */
   String quoted() {
     if (!peek().startsWith("\"")) {
       throw error("a text in double quotes");
@@ -158,7 +158,7 @@ final class Words {
     return word.substring(1, word.length() - 1).translateEscapes();
   }
 
-  /** Writes a text as {@link #quoted} reads it. */
+  /** Quotes and escapes a text, so that {@link #quoted} can read it back. */
   static String quote(String text) {
     return '"'
         + text.replace("\\", "\\\\")

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A step that the kit has chosen in a run.
+ * A fault or a message delivery that the test kit has chosen in one run of a test.
  *
- * @param call the number of the test's call that took the step
+ * @param call identifies the call in which the test let the kit choose, such as a call of {@code
+ *     faults}; such calls are numbered from 0
  * @param ranking the members at the time of the step, with the leader first
  */
 public record Choice(int call, ScriptStep step, List<String> ranking) {
@@ -14,7 +15,10 @@ public record Choice(int call, ScriptStep step, List<String> ranking) {
     return new Choice(call, other, ranking);
   }
 
-  /** Names the members by their roles, which means the same whichever member a seed elects. */
+  /**
+   * Returns this choice with roles in place of member names. The step then has the same meaning
+   * with any seed, whichever member becomes the leader.
+   */
   Choice byRole() {
     return with(step.renamed(ranking, roles(ranking.size())));
   }

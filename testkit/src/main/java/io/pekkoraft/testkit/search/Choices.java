@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults and orders that the kit chooses in one run of a test. They are recorded as steps. A
- * later run can be given some of those steps, and then takes them in place of its own choices.
+ * The faults and the message delivery orders that the test kit chooses in one run of a test. They
+ * are recorded as steps. A later run can be given some of those steps, and then takes them in place
+ * of its own choices.
  */
 public final class Choices {
   /**
@@ -30,7 +31,8 @@ public final class Choices {
   /**
    * A call in which the test leaves a choice to the kit.
    *
-   * @param code the Java code of the call that takes given steps, up to that argument
+   * @param code the start of the Java code that repeats this call with fixed steps; it ends just
+   *     before the argument that lists the steps
    */
   private record Call(String code, Supplier<List<Choice>> taken) {}
 
@@ -46,7 +48,7 @@ public final class Choices {
     this.members = members;
   }
 
-  /** Makes this run part of a search. */
+  /** Makes this run part of a search, which runs the test many times with different plans. */
   public void follow(Plan instructions) {
     plan = instructions;
     story.reportSeparately();
@@ -78,7 +80,10 @@ public final class Choices {
     return calls.size() - 1;
   }
 
-  /** Offers the shrinker a simple step that another seed could have chosen. */
+  /**
+   * Records a simple step that the kit could have chosen with another seed. {@link FailureShrinker}
+   * tries whether that step alone causes the failure.
+   */
   void offer(int call, ScriptStep step) {
     alternatives.add(new Choice(call, step, ranking()));
   }
@@ -106,14 +111,20 @@ public final class Choices {
     ordersPending = pending;
   }
 
-  /** Ends a run of the shrinker whose time is up. Without some steps, a test may wait for ever. */
+  /**
+   * Aborts the run if the time for shrinking a failure is up. This is needed because a test may
+   * wait for ever after some of its steps have been removed.
+   */
   public void checkTime() {
     if (plan != null && plan.outOfTime().getAsBoolean()) {
       throw new CancellationException("the time for shrinking is up");
     }
   }
 
-  /** Fails a test that has passed without doing all that it had begun. */
+  /**
+   * Fails an otherwise passing test if it prepared a delivery order but never ran it, or if it
+   * ended at a point where an earlier run had more choices.
+   */
   public void checkComplete() {
     if (ordersPending) {
       throw new AssertionError("The test called inEveryOrder, but not run() on its result.");

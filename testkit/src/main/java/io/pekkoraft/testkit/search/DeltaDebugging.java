@@ -6,7 +6,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Removes the elements of a list that a failure does not need. */
+/**
+ * Shrinks a list that makes a test fail, by removing the elements that the failure does not depend
+ * on.
+ */
 public final class DeltaDebugging {
   private DeltaDebugging() {}
 
@@ -14,7 +17,8 @@ public final class DeltaDebugging {
    * Tries to remove blocks of consecutive elements, and halves the block size in each round.
    *
    * @param smallest returns the smallest list that is known to fail
-   * @param adopt returns whether a list fails too, and then makes it or a part of it the smallest
+   * @param adopt returns whether a candidate list fails too. If it does, {@code smallest} returns
+   *     that list or a part of it from then on
    */
   public static <T> void removeBlocks(Supplier<List<T>> smallest, Predicate<List<T>> adopt) {
     for (int length = Math.max(1, smallest.get().size() / 2); length > 0; length /= 2) {

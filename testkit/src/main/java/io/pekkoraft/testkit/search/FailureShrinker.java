@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a failed test with fewer and simpler steps, for as long as it fails in the same way. It then
- * tries the result with other seeds, which shows whether the steps make a lasting regression test.
+ * Runs a failed test with fewer and simpler steps, for as long as it fails in the same way. The
+ * steps are the faults and message deliveries that the test kit chose. The shrinker then tries the
+ * remaining steps with other seeds, to see whether they make a reliable regression test.
  */
 public final class FailureShrinker {
   private static final int FEW_STEPS = 3;
@@ -25,7 +26,7 @@ public final class FailureShrinker {
   /**
    * The result of shrinking.
    *
-   * @param plan repeats the run, or is null if the failure could not be repeated
+   * @param plan the plan that repeats the run, or null if the failure could not be repeated
    * @param advice the paragraph of the report that gives the steps
    */
   public record Shrunk(RunResult run, Choices.@Nullable Plan plan, String advice) {}
@@ -39,7 +40,10 @@ public final class FailureShrinker {
   private long allowedNanos;
   private RunResult best;
 
-  /** The number of other seeds with which each candidate may fail. */
+  /**
+   * The number of additional seeds that are tried when a candidate list of steps does not fail with
+   * the current seed.
+   */
   private int otherSeeds;
 
   /**
@@ -55,7 +59,8 @@ public final class FailureShrinker {
     this.test = test;
     this.isSameFailure = isSameFailure;
     this.limitNanos = TimeUnit.NANOSECONDS.convert(limit);
-    this.allowedNanos = limitNanos / 8 * 5; // the rest is for rounding, and for the other seeds
+    this.allowedNanos =
+        limitNanos / 8 * 5; // the rest is for rounding the steps and trying other seeds
   }
 
   public Shrunk shrink() {
@@ -195,7 +200,10 @@ public final class FailureShrinker {
     return System.nanoTime() - beganNanos >= allowedNanos;
   }
 
-  /** Gives the steps with the members' names or with their roles, whichever fails more seeds. */
+  /**
+   * Returns the advice for a regression test. Its steps identify members either by name or by role,
+   * whichever form makes the test fail with more seeds.
+   */
   private String advice(boolean finished) {
     List<Choice> byRole = best.steps().stream().map(Choice::byRole).toList();
     int seeds = 0;
@@ -213,7 +221,7 @@ public final class FailureShrinker {
       }
     }
     return verdict()
-        + (finished ? "" : ", when its time was up")
+        + (finished ? "" : ", and then it ran out of time")
         + ". For a regression test, change the call to:\n"
         + best.code(failedByRole > failedByName ? byRole : best.steps())
         + "That test fails with seed "

@@ -12,9 +12,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code faults}, in either kit. The kit defines its faults as verbs. Random faults
- * begin and end through this class, which records them as steps that name their members and times.
- * Playing those steps makes the same calls at the same times, without a random number.
+ * The period of faults that a test starts by calling {@code faults}, in the engine's test kit or in
+ * the full-stack one. Each kit defines its kinds of faults, and names each with a verb such as
+ * {@code cut}. Random faults begin and end through this class, which records each as a {@link
+ * ScriptStep} with its members and times. Replaying those steps causes the same faults at the same
+ * times, without drawing random numbers.
  */
 public final class FaultPeriod {
   public static final String CUT = "cut";
@@ -102,7 +104,8 @@ public final class FaultPeriod {
    * Schedules the faults that are known in advance.
    *
    * @param script the test's own steps, or null to leave the faults to the kit
-   * @return the delay before random faults may begin, or {@link Long#MAX_VALUE} for none
+   * @return the delay before random faults may begin, or {@link Long#MAX_VALUE} if there must be no
+   *     random faults
    */
   public long start(@Nullable String script, long seed) {
     choices.story().step("faults for " + Story.seconds(lengthNanos));
@@ -131,9 +134,9 @@ public final class FaultPeriod {
   }
 
   /**
-   * Returns the long outages with which every second seed begins. They let a process outlive its
-   * session, or fall behind the log and restore a snapshot. Among random faults that is rare,
-   * because the next crash or repair comes too soon.
+   * Returns the long outages with which a long period begins if the seed is even. During such an
+   * outage a process can lose its session, or fall so far behind that it needs a snapshot. Random
+   * faults rarely cause that, because the next crash or repair comes too soon.
    */
   private List<ScriptStep> outages(long seed) {
     List<ScriptStep> outages = new ArrayList<>();
@@ -150,7 +153,8 @@ public final class FaultPeriod {
   }
 
   /**
-   * In the last kind of outage, the member's requests still take effect, but it gets no replies.
+   * Returns three kinds of outage for a member: isolation, a pause, and a cut of its incoming
+   * links. In the third kind, the member's requests still take effect, but it gets no replies.
    */
   private List<ScriptStep> outagesOf(String member, long atNanos) {
     List<String> incoming =
@@ -192,7 +196,8 @@ public final class FaultPeriod {
           choices.story().step(now.action());
           apply(verb.begin(), now);
         });
-    // A fault without a length needs an end too: the period cannot end while a handler is paused.
+    // A fault without a length also gets a scheduled end, because the period cannot finish while a
+    // process is paused in the middle of a handler.
     at(
         step.forNanos() == ScriptStep.NONE ? lengthNanos + 1 : step.atNanos() + step.forNanos(),
         () -> {
@@ -216,7 +221,7 @@ public final class FaultPeriod {
     }
   }
 
-  /** Applies an effect to each target. A fault of links that names none applies to all links. */
+  /** Applies an effect to each target. A link fault without targets applies to all links. */
   private void apply(Effect effect, ScriptStep step) {
     if (verb(step.verb()).members() == 0) {
       effect.apply(List.of(), step);
@@ -233,7 +238,10 @@ public final class FaultPeriod {
 
   // --- random faults
 
-  /** Begins a fault now. The words are at most one target, and the values. */
+  /**
+   * Begins a fault now. {@code words} holds at most one target (a member or a link) and any {@code
+   * name=value} pairs.
+   */
   public void begin(String verb, String... words) {
     ScriptStep step = new ScriptStep(elapsedNanos(), ScriptStep.NONE, verb, List.of(words));
     if (!over) {
@@ -284,7 +292,10 @@ public final class FaultPeriod {
     choices.story().step("end of all faults");
   }
 
-  /** Returns the steps so far. Neighbours that differ only in their targets become one step. */
+  /**
+   * Returns the steps so far. Consecutive steps that differ only in their targets are merged into
+   * one.
+   */
   private List<Choice> steps() {
     List<Choice> steps = new ArrayList<>();
     for (Choice choice : taken) {

@@ -16,9 +16,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the held messages, and runs the test's actions among them, in the order of one run. */
+/**
+ * Delivers the messages that a test has held back, and runs the test's actions between the
+ * deliveries. Each run of the test uses one <em>order</em> of these steps, which an {@link
+ * OrderTree} or a script chooses.
+ */
 public final class OrderDelivery {
-  /** The virtual time in which the consequences of a step happen, before the next one begins. */
+  /** The virtual time between two steps, during which the first step can take effect. */
   public static final Duration GAP = Duration.ofMillis(10);
 
   static final String RUN = "run";
@@ -28,11 +32,11 @@ public final class OrderDelivery {
   private static final int MOST_STEPS = 500;
 
   /**
-   * A held message of either kit.
+   * A held message, in the engine's test kit or in the full-stack one.
    *
-   * @param identity the same object for as long as the message is held
+   * @param identity an object that identifies the message for as long as it is held
    * @param name the class and the link, as in {@code Heartbeat a->b}
-   * @param route equal for the messages from one process to one recipient
+   * @param route a key that is the same for all messages from one process to one recipient
    */
   public record Message(
       Object identity, String name, String route, Runnable deliver, Runnable copy, Runnable lose) {}
@@ -123,7 +127,10 @@ public final class OrderDelivery {
     return List.copyOf(done);
   }
 
-  /** Decides the fate of each message when it appears, because the time of a loss has no effect. */
+  /**
+   * Takes the steps that the tree chooses. Whether a message is delivered, copied or lost is
+   * decided as soon as it is held, because it makes no difference when a message is lost.
+   */
   private void search(OrderTree orders) {
     orders.allow(limit);
     Map<String, String> nextStep = new HashMap<>();
@@ -159,8 +166,9 @@ public final class OrderDelivery {
   }
 
   /**
-   * Takes the given steps, and then the others in their original order. So each part of a failed
-   * order stands for an order that the search could have chosen, and that a correct program passes.
+   * Takes the given steps, and then the others in their original order. Any subset of a failed
+   * order's steps thus expands to a complete order that the search could have chosen. A correct
+   * program passes with that order, so shrinking cannot cause a false failure.
    */
   private void replay(List<ScriptStep> given) {
     List<ScriptStep> waiting = new ArrayList<>(given);
@@ -174,7 +182,10 @@ public final class OrderDelivery {
     }
   }
 
-  /** A step may have to wait, because a corrected program sends its message later. */
+  /**
+   * Takes the first waiting step that is possible now. An earlier step may have to wait, because
+   * the program may send that step's message later once its bug is fixed.
+   */
   private boolean takeFirstPossible(List<ScriptStep> waiting) {
     for (int i = 0; i < waiting.size(); i++) {
       String step = closest(choices.byName(waiting.get(i)));
@@ -195,9 +206,9 @@ public final class OrderDelivery {
   }
 
   /**
-   * Returns the step itself if it is possible. Otherwise one end of the link may differ, because
-   * another seed may have placed the leader or a singleton in another process. The result is null
-   * if no such step is possible.
+   * Returns the step itself if it is possible. Otherwise returns a possible step that differs only
+   * in the sender or only in the receiver, because another seed may have placed the leader or a
+   * singleton in another process. The result is null if no such step is possible.
    */
   private @Nullable String closest(ScriptStep step) {
     List<String> possible =

@@ -9,13 +9,13 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * The orders that the runs of one test have taken. Each node is a choice, and each run is a path
- * from the root to a leaf.
+ * The message delivery orders that the runs of one test have tried. Each node is a choice, and each
+ * run is a path from the root to a leaf.
  *
  * <p>A run enters only branches that still have an untried leaf. So no order runs twice, and all
- * have run when the root is finished. Among those branches it chooses at random, so that a search
- * which stops early has sampled the whole tree. The argument needs a test that repeats itself, so
- * each visit of a node has to find the same options at the same virtual time.
+ * have run when the root is finished. A run chooses among those branches at random, so even a
+ * search that stops early has sampled all parts of the tree. This works only for a deterministic
+ * test: each visit to a node has to find the same options at the same virtual time.
  */
 public final class OrderTree {
   /** Reports a test whose orders cannot be enumerated. */
@@ -48,7 +48,10 @@ public final class OrderTree {
   private int excluded;
   private int limit;
 
-  /** The share of messages that this run may lose or double. Some bugs need most of them intact. */
+  /**
+   * The share of messages that this run may lose or duplicate. It varies between runs, because some
+   * bugs appear only if most messages arrive normally.
+   */
   private double faultShare;
 
   OrderTree(long seed) {
@@ -123,7 +126,7 @@ public final class OrderTree {
     return !root.finished && runs < limit;
   }
 
-  /** Returns whether the test has asked for its orders. */
+  /** Returns whether any run of the test has made a choice in this tree. */
   public boolean isUsed() {
     return root.options > 0;
   }
@@ -140,6 +143,6 @@ public final class OrderTree {
         + runs
         + " orders"
         + except
-        + "; there are more, which atMost can allow";
+        + "; there are more, so raise atMost to try them";
   }
 }

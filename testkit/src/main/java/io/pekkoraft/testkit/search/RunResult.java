@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
  * The result of one run of a test.
  *
  * @param failure null if the test has passed
- * @param calls the Java code of each call that left a choice to the kit, up to its last argument
+ * @param calls the Java code of each call in which the test let the kit choose faults or a delivery
+ *     order. The code ends just before the last argument, which lists the steps
  * @param steps the steps that those calls have taken
- * @param alternatives steps of which a single one may cause the same failure
+ * @param alternatives other steps to try when shrinking, each of which may cause the same failure
+ *     on its own
  */
 public record RunResult(
     long seed,

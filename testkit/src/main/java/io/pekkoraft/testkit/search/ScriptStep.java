@@ -10,10 +10,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a regression test: a fault such as {@code at 3 s for 15 s: isolate a}, or a step of
- * an order such as {@code deliver Heartbeat a->b}.
+ * One line of a regression test: a fault such as {@code at 3 s for 15 s: isolate a}, or a step of a
+ * delivery order such as {@code deliver Heartbeat a->b}.
  *
- * @param atNanos the time from the beginning of the faults, or {@link #NONE} in an order
+ * @param atNanos the time from the beginning of the faults, or {@link #NONE} for a step of a
+ *     delivery order
  * @param forNanos the length of a fault, or {@link #NONE} if it lasts until all faults end
  * @param words the members, links and {@code name=value} pairs that follow the verb
  */
@@ -89,7 +90,10 @@ public record ScriptStep(long atNanos, long forNanos, String verb, List<String> 
     }
   }
 
-  /** Replaces each name of a member in {@code from} by the name at the same index of {@code to}. */
+  /**
+   * Replaces each member name that occurs in {@code from} with the name at the same index in {@code
+   * to}.
+   */
   ScriptStep renamed(List<String> from, List<String> to) {
     if (verb.equals(OrderDelivery.RUN)) {
       return this; // the name of an action is free text
@@ -104,7 +108,7 @@ public record ScriptStep(long atNanos, long forNanos, String verb, List<String> 
     return with(renamed);
   }
 
-  /** Returns both members of a link, or the word itself if it is no link. */
+  /** Returns both members of a link, or the word itself if it is not a link. */
   static List<String> ends(String word) {
     return List.of(word.split(ARROW, -1));
   }

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a test and the changes of role between them, short enough for one screen. */
+/**
+ * A timeline for a failure report. It lists a test's steps and the members' role changes, and is
+ * shortened to fit on one screen.
+ */
 public final class Story {
   private static final int SHOWN = 24;
   private static final int OPENING = 8;
@@ -83,7 +86,8 @@ public final class Story {
     if (to == RaftStatus.Role.LEADER) {
       leader = member;
     }
-    // The campaigns of the first election are the same in every test.
+    // Role changes before the first leader is elected are omitted, because they are the same in
+    // every test.
     if (to == RaftStatus.Role.FAILED
         || (leader != null && from != to && from != RaftStatus.Role.RECOVERING)) {
       String role = to.name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -16,8 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts an application's state machine to the simulator. It strips the operation number from each
- * command. States are compared by their snapshot bytes, or by a view that the test supplies.
+ * Adapts an application's state machine to the simulator. It strips the operation number, which the
+ * simulator puts in front of each command. States are compared by their snapshot bytes, or by a
+ * view that the test supplies.
  */
 public final class ApplicationState implements SimulatedState {
   private final StateMachine machine;

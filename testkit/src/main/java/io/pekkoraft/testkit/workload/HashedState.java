@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 
 /**
  * The state for tests of Raft itself. It is a {@link HashStateMachine}, so states are cheap to
- * compare. Optionally, the commands are also applied to a coordination table, the state machine of
- * leases.
+ * compare. Optionally, the commands are also applied to a {@link CoordinationTable}, which is the
+ * state machine that grants leases.
  */
 public final class HashedState implements SimulatedState {
   private final HashStateMachine machine = new HashStateMachine();

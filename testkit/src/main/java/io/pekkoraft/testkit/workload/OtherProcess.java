@@ -23,7 +23,10 @@ public final class OtherProcess {
 
   private OtherProcess() {}
 
-  /** Returns two elements per command: its result, and the state after it. */
+  /**
+   * Applies the commands in a child JVM. Returns two elements per command: its result, and the
+   * state after it.
+   */
   public static List<byte[]> run(Class<? extends StateMachine> type, List<byte[]> commands) {
     try {
       Path directory = Files.createTempDirectory("determinism");

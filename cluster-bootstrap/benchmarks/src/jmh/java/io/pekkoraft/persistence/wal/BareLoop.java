@@ -19,8 +19,8 @@ final class BareLoop implements LogUnderTest {
   private long at;
 
   /**
-   * @param added the number of extra bytes in each write. All payloads are assumed to equal the
-   *     first.
+   * @param added the number of extra bytes in each write. The first payload is reused for every
+   *     write.
    */
   BareLoop(Path directory, int added) throws IOException {
     this.added = added;

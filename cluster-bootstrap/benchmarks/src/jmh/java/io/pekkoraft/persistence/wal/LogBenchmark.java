@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>a bare file, without and with the bytes that the write-ahead log adds to the events;
  *   <li>the write-ahead log and RocksDB, each alone and as a plug-in;
- *   <li>a plug-in that stores nothing, with Pekko's replies and with direct replies.
+ *   <li>a plug-in that stores nothing, once replying through Pekko's journal code and once replying
+ *       directly to the persistent actor.
  * </ul>
  *
  * <p>An event is a batch of 256-byte entries, and each persistence id has one write in flight. The
@@ -31,8 +32,9 @@ import java.util.stream.Stream;
  * <p>The log fills each new file with zeros, but reuses the files of dropped segments. To show the
  * cost of the zeros, the last row uses a file so large that no second one is needed.
  *
- * <p>Arguments: directory (on the disk to be measured; default the system's temporary directory),
- * rounds (default 5), one point, such as {@code 256x1} for 256 ids and batches of 1 (default all).
+ * <p>There are three optional arguments. The first is a directory on the disk to be measured
+ * (default: the system's temporary directory). The second is the number of rounds (default: 5). The
+ * third selects one row, such as {@code 256x1} for 256 ids and batches of 1 (default: all rows).
  */
 public final class LogBenchmark {
   private static final int ENTRY_BYTES = 256;
@@ -176,7 +178,7 @@ public final class LogBenchmark {
     return Objects.requireNonNull(rates.get(name), name);
   }
 
-  /** The median of the ratios within a round. */
+  /** Computes the ratio of the two rates in each round, and returns the median of those ratios. */
   private static double ratio(double[] values, double[] to) {
     double[] ratios = new double[values.length];
     Arrays.setAll(ratios, i -> values[i] / to[i]);
@@ -197,7 +199,10 @@ public final class LogBenchmark {
     }
   }
 
-  /** One log's turns: each id writes its next event as soon as the one before is durable. */
+  /**
+   * Runs the one-second turns of one log. Each id writes its next event as soon as its previous
+   * event is durable.
+   */
   private static final class Turns {
     private final LogUnderTest log;
     private final Point point;

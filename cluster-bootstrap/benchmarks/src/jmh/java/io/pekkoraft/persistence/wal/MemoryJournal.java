@@ -16,7 +16,8 @@ import scala.runtime.BoxedUnit;
 
 /**
  * Acknowledges every write at once and stores nothing. This measures only the round trip between a
- * persistent actor and its journal, with Pekko's replies or with direct replies.
+ * persistent actor and its journal. The reply goes either through Pekko's journal code or directly
+ * to the actor.
  */
 final class MemoryJournal extends AsyncWriteJournal {
   private final boolean directReplies;

@@ -63,7 +63,10 @@ final class OwnLog implements LogUnderTest {
                 }));
   }
 
-  /** How many bytes the log writes when {@code ids} write an event each, in one batch. */
+  /**
+   * Returns how many bytes the log writes for one batch that has one event from each of {@code ids}
+   * persistence ids.
+   */
   static int batchLength(int ids, int payloadBytes) {
     int sum = 0;
     for (int i = 0; i < ids; i++) {

@@ -13,7 +13,9 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
-/** A journal plug-in behind Pekko's persistent actors, one for each id. */
+/**
+ * Measures a journal plug-in by writing to it through Pekko's persistent actors, one for each id.
+ */
 final class PluginLog implements LogUnderTest {
   private static final long DELETE_EVERY = 1000;
   private static final String JOURNAL_DISPATCHER = "pekko-raft.persistence.journal-dispatcher";

@@ -19,7 +19,10 @@ import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** RocksDB behind the interface of a journal plug-in, as far as the measurement needs it. */
+/**
+ * A journal plug-in that writes to RocksDB. It implements only the writes, because the benchmark
+ * needs nothing else.
+ */
 final class RocksJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
   private final RocksLog log;

@@ -101,9 +101,10 @@ public final class CompareFailover {
     String row = "%-30s%s%s%n";
     System.out.println();
     System.out.println(
-        "Milliseconds from the signal until the users on both other nodes, asking every "
+        "Milliseconds from the signal until another instance had answered both other nodes. They"
+            + " ask every "
             + Failovers.ASK_EVERY_MILLIS
-            + " ms, were answered by another instance.");
+            + " ms while they wait for another instance.");
     System.out.println("Three JVMs on one machine; " + conditions);
     System.out.println();
     System.out.printf(row, "", "   kill -9" + " ".repeat(36), "   SIGTERM");

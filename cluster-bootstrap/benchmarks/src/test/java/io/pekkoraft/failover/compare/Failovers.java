@@ -66,7 +66,8 @@ final class Failovers {
 
   private void round(SingletonNodes nodes, boolean kill, int number)
       throws IOException, InterruptedException {
-    // With Raft, the host is also the leader in every other round, which is the slower case.
+    // With Raft, every second round makes the singleton's host the group's leader too. The failover
+    // is slower in that case.
     String instance = settled(nodes, number % 2 == 1);
     // A random delay keeps the signals from synchronizing with the heartbeats.
     Waiting.letPass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));

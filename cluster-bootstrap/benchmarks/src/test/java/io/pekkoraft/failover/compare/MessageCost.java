@@ -23,7 +23,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
  * Measures the time per message through our singleton's proxy and Pekko's, alternating between
- * them. Two Cluster nodes run in this JVM, and the first hosts both instances.
+ * them. Two Cluster nodes run in this JVM, and the first hosts both singletons.
  */
 final class MessageCost {
   private static final String USAGE = "usage: compare-failover messages [--rounds 25]";

@@ -29,7 +29,7 @@ public final class CompareSharding {
       """;
   private static final String ROW = "%-36s%s%n";
 
-  /** Lets the last rebalancing end before a kill. */
+  /** The wait before each failure, so that the latest rebalancing of shards can finish. */
   private static final Duration CALM = Duration.ofSeconds(2);
 
   private final int nodes;

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the examples with real actor systems, sockets and files. Node a is the member, and b is a
- * client.
+ * Runs the examples of docs/actors-and-streams.md with real actor systems, sockets and files. Node
+ * a is the member, and b is a client.
  */
 @Tag("slow")
 class ActorsAndStreamsTest {
