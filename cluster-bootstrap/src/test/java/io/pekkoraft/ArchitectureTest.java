@@ -47,7 +47,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Checks the structure of all production code against {@code ARCHITECTURE.md}. The test is in this
- * module because it depends on all the others.
+ * module because this module depends on all the others.
  */
 @ArchTag("slow")
 @AnalyzeClasses(
@@ -115,7 +115,7 @@ final class ArchitectureTest {
           "host",
           "spread",
           "node",
-          "api", // only the helpers of its public types count
+          "api", // its public types are exempt, so this orders only their helpers
           "client",
           "observe",
           "transport",
@@ -158,7 +158,9 @@ final class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> PUBLIC_API =
       describe("public API types", type -> isPublicApiOrItsSuperclass(outermost(type)));
 
-  /** Pekko's types, except annotations and marker interfaces, which have no behaviour. */
+  /**
+   * Pekko's types. Annotations and marker interfaces are left out, because they have no behaviour.
+   */
   private static final DescribedPredicate<JavaClass> PEKKO =
       resideInAPackage("org.apache.pekko..")
           .and(not(resideInAPackage("org.apache.pekko.annotation")))
@@ -178,8 +180,8 @@ final class ArchitectureTest {
       Set.of("join", "get", "delayedExecutor", "orTimeout", "completeOnTimeout");
 
   /**
-   * Methods that use real time, randomness or threads, by declaring class. {@code TimeAndChance}
-   * and Pekko replace them.
+   * The methods that use real time, randomness or threads, keyed by the class that declares them.
+   * Code that runs in simulations must use {@code TimeAndChance} or Pekko instead.
    */
   private static final Map<String, Set<String>> NONDETERMINISTIC =
       Map.ofEntries(
@@ -351,7 +353,7 @@ final class ArchitectureTest {
     return element.getEnclosingClass().map(ArchitectureTest::outermost).orElse(element);
   }
 
-  // Rules that let the code run on virtual time, and reproduce a run from its seed.
+  // Rules that let the code run on virtual time, and make a run reproducible from its seed.
 
   @ArchTest
   static final ArchRule decision_logic_does_not_depend_on_pekko =
@@ -396,8 +398,8 @@ final class ArchitectureTest {
                   ArchitectureTest::isNondeterministic));
 
   /**
-   * The iteration order of these collections differs between JVM runs, so a seed would not
-   * reproduce a run.
+   * The methods in {@link #SHUFFLING} return collections whose iteration order differs between JVM
+   * runs, so a seed would not reproduce a run.
    */
   @ArchTest
   static final ArchRule simulated_code_has_no_collections_in_random_order =
@@ -409,7 +411,7 @@ final class ArchitectureTest {
           .should()
           .accessTargetWhere(
               describe(
-                  "makes an immutable set or map of a collection", ArchitectureTest::isShuffle));
+                  "makes an immutable set or map from a collection", ArchitectureTest::isShuffle));
 
   private static boolean isNondeterministic(JavaAccess<?> access) {
     AccessTarget target = access.getTarget();
@@ -423,7 +425,7 @@ final class ArchitectureTest {
     return SHUFFLING.contains(target.getOwner().getSimpleName() + "." + target.getName());
   }
 
-  // Optional libraries, which an application with embedded groups may lack.
+  // Optional libraries, which may be missing from an application that embeds groups.
 
   @ArchTest
   static final ArchRule only_the_server_and_the_tools_need_pekko_http =
@@ -475,7 +477,7 @@ final class ArchitectureTest {
           .resideInAPackage("org.apache.pekko.projection..");
 
   @ArchTest
-  static final ArchRule only_a_migration_from_or_to_jdbc_needs_that_plugin =
+  static final ArchRule only_a_migration_from_or_to_jdbc_needs_the_jdbc_plugin =
       noClasses()
           .that()
           .doNotHaveFullyQualifiedName("io.pekkoraft.journal.migration.JdbcTables")
@@ -498,7 +500,7 @@ final class ArchitectureTest {
           .areNotAssignableTo(Configuration.class)
           .should()
           .accessTargetWhere(
-              describe("shows the voters, or how many are a quorum", ArchitectureTest::isCount));
+              describe("returns the voters or the size of a quorum", ArchitectureTest::isCount));
 
   @ArchTest
   static final ArchRule no_java_serialization =

@@ -43,7 +43,10 @@ class SpreadLeadersTest {
   private ManyGroups groups;
   private ApplicationCluster cluster;
 
-  /** Counts the leadership transfers that have started. Even a failed one ends a leadership. */
+  /**
+   * The number of leadership transfers that have started. It is measured by counting how often a
+   * leadership ends, which happens even if the transfer fails.
+   */
   private int transfers;
 
   private int wakeUps;
@@ -129,7 +132,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_process_that_keeps_restarting_gets_leaders_only_when_it_is_steady() {
+  void a_process_that_keeps_restarting_gets_leaderships_only_after_it_has_stayed_up() {
     start(ON);
     for (int i = 0; i < 5; i++) {
       cluster.crash("c");
@@ -213,7 +216,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void transfers_back_off_from_a_process_that_keeps_losing_its_leaderships() {
+  void transfers_to_a_process_back_off_if_it_keeps_losing_its_leaderships() {
     start(ON);
     cluster.crash("b");
     for (int pauseSeconds : List.of(8, 16)) {

@@ -73,7 +73,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void a_wiped_founder_learns_of_its_group_before_it_can_lead_a_second_one() {
+  void a_wiped_founder_learns_of_its_existing_group_before_it_can_form_and_lead_a_new_one() {
     try (ApplicationCluster cluster =
         kit(system -> PekkoRaft.get(system).start(group("g")))
             .config("a", "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]")
@@ -165,7 +165,10 @@ class WaitingForTurnsTest {
     }
   }
 
-  /** With this short interval, 50 groups send as many requests as 500 do by default. */
+  /**
+   * With the short {@code ask-again-after} of this test, 50 groups send as many requests as 500
+   * groups do by default.
+   */
   @Test
   void a_learner_of_many_groups_joins_another_group_at_once() {
     try (ApplicationCluster cluster =

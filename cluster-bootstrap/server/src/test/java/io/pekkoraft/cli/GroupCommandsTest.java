@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the commands that inspect and change a group. They are given the address of the follower b.
+ * Tests the commands that inspect and change a group. The commands are given the address of the
+ * follower b.
  */
 @Tag("slow")
 class GroupCommandsTest {
@@ -84,7 +85,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void health_fails_if_a_member_has_a_problem_and_the_leader_applies_none_of_its_entries() {
+  void health_fails_if_a_member_has_a_problem_and_the_leader_applies_no_pending_entry() {
     nodes.on("a GET /status", nodes.status("a", ",'lastIndex':12"));
     nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
     assertThat(raft("health").endsWith(1).out())
@@ -102,7 +103,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void health_prefers_the_verdict_of_the_leader() {
+  void health_prefers_the_health_report_of_the_leader() {
     nodes.on(
         "a GET /health",
         "503 {'level':'failing','writable':false,'headline':'Full','detail':'Delete.','problems':[{'members':['a','b'],'text':'no"

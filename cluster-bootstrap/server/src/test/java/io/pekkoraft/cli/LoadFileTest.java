@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests on which nodes {@code bin/load} verifies the keys, using stub HTTP servers. */
+/**
+ * Uses stub HTTP servers to test which nodes {@code bin/load} checks for the keys that it has
+ * written.
+ */
 @Tag("slow")
 class LoadFileTest {
   private static final String MEMBERS = "[{\"id\":\"b\"},{\"id\":\"w\"}]";

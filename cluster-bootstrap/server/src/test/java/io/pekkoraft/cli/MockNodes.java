@@ -38,7 +38,7 @@ final class MockNodes implements AutoCloseable {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /**
-   * @param line the method and the target
+   * @param line the HTTP method and the request URI
    */
   record Request(String node, String line, String idempotencyKey, String body) {}
 
@@ -63,7 +63,7 @@ final class MockNodes implements AutoCloseable {
   /**
    * Sets the sequence of responses for a route. The last response is repeated.
    *
-   * @param route like {@code a GET /status}, or without the id for all nodes
+   * @param route such as {@code a GET /status}; a route without the node id applies to all nodes
    * @param next responses of the form {@code STATUS BODY}; single quotes become double quotes
    */
   void on(String route, String... next) {

@@ -49,7 +49,7 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void a_derived_verdict_lists_the_problem_of_each_node_separately() {
+  void health_derived_from_the_statuses_lists_the_problem_of_each_node_separately() {
     nodes.on("a GET /status", nodes.status("a", ",'reason':'slow'"));
     nodes.on("b GET /status", nodes.status("b", ",'reason':'slow'"));
     assertThat(json("health", 0))

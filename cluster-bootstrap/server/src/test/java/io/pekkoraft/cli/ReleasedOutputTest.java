@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scripts read the output of release 0.2.0, so these lines and exit codes must not change. The file
- * of the local cluster lists c and a, in that order, but not the member b.
+ * Scripts depend on the output of release 0.2.0, so these lines and exit codes must not change. In
+ * these tests, the file {@code cluster.conf} lists the members c and a, in that order, but not the
+ * member b.
  */
 @Tag("slow")
 class ReleasedOutputTest {

@@ -35,7 +35,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_write_without_an_answer_is_repeated_at_another_node_with_the_same_key() {
+  void an_unanswered_write_is_repeated_at_another_node_with_the_same_idempotency_key() {
     nodes.on("a PUT /kv/k", HANG_UP);
     nodes.on("b PUT /kv/k", "204 ");
     raft("put k @v").done();
@@ -112,7 +112,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_watch_ends_when_its_changes_are_forgotten() {
+  void a_watch_ends_when_the_changes_after_its_cursor_are_no_longer_kept() {
     nodes.on("a GET /status", nodes.status("a", UPGRADED));
     nodes.on("GET /watch/m", "200 {'outcome':'Forgotten','cursor':'1-2'}\n");
     assertThat(raft("watch --map m --cursor 1-2").endsWith(1).err())
@@ -144,7 +144,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_release_is_retried_without_its_token_if_an_older_node_rejects_the_token() {
+  void releasing_a_lock_is_retried_without_the_token_if_an_older_node_rejects_the_token() {
     nodes.on("POST /locks/l", "200 {'token':7}");
     nodes.on("DELETE /locks/l", problem(400, "Malformed", "no"), "204 ");
     assertThat(raft("lock l --ttl 1h -- test -- = --").endsWith(0).err()).isEmpty();
@@ -161,7 +161,7 @@ class StoreCommandsTest {
     raft("lock l --ttl 1h -- true").endsWith(0);
     assertThat(nodes.requests("POST"))
         .extracting(request -> request.line().contains("&queue=15000ms"))
-        .containsExactly(true, true, false, true, false); // the last one renews
+        .containsExactly(true, true, false, true, false); // the last request renews the lock
   }
 
   @Test

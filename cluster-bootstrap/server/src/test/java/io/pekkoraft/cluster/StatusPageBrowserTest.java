@@ -39,7 +39,10 @@ class StatusPageBrowserTest {
   private static final long STORE_BYTES = 128 << 20;
   private static final String MARKUP = "<img src=x><b>bold</b>";
 
-  /** The lowest contrast of any text against its background, as WCAG defines it. */
+  /**
+   * A script that returns the lowest contrast of any text against its background, as WCAG defines
+   * contrast.
+   */
   private static final String LOWEST_CONTRAST =
       """
       (() => {
@@ -183,7 +186,10 @@ class StatusPageBrowserTest {
     return "http://127.0.0.1:" + bound.toCompletableFuture().join().localAddress().getPort();
   }
 
-  /** Awaits a headline, checks the page on a phone and on a desktop, and returns its text. */
+  /**
+   * Awaits a headline, checks the page at the widths of a phone and a desktop, and returns the
+   * page's text.
+   */
   private static String awaitVerdict(Browser browser, String headline, String name)
       throws IOException {
     Pattern titleAndHeading =

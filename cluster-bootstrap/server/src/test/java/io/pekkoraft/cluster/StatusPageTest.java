@@ -82,7 +82,7 @@ class StatusPageTest {
         ConfigFactory.parseString(read(address + "?groups")).getConfigList("groups").get(0);
     assertThat(group.getConfigList("members")).allMatch(one -> one.getDouble("answerMillis") > 0);
     assertThat(group.getConfigList("events"))
-        .as("from before the page was opened")
+        .as("the events from before the page was opened")
         .anyMatch(event -> event.getString("what").contains("term"));
     systems.kill("b");
     assertThat(read(address + "?groups")).doesNotContain("FOLLOWER\",\"term").contains("\"b\"");

@@ -143,7 +143,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_byte_order_mark_and_crlf_are_accepted_but_other_encodings_than_utf_8_are_rejected()
+  void a_byte_order_mark_and_crlf_are_accepted_but_encodings_other_than_utf_8_are_rejected()
       throws IOException {
     String text = GOOD.replace("/var/lib/raft", "/var/lib/Größe").replace("\n", "\r\n");
     assertThat(load("\uFEFF" + text, Map.of()).dataDirectory())

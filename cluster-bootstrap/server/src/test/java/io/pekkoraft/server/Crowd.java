@@ -47,7 +47,7 @@ final class Crowd {
   private final List<Integer> ports;
   private final CountDownLatch end = new CountDownLatch(1);
 
-  /** An answer; its status is 0 if none came. */
+  /** An HTTP response. The status is 0 if no response arrived. */
   record Reply(int status, String body) {}
 
   private interface Step {
@@ -62,8 +62,8 @@ final class Crowd {
   }
 
   /**
-   * Runs all clients for the given time, and then until {@link #hasMetLimits}. Completing {@code
-   * stop} ends the run early.
+   * Runs all clients for the given time, and then keeps them running until {@link #hasMetLimits} is
+   * true or {@link #MAX_EXTRA_SECONDS} have passed. Completing {@code stop} ends the run early.
    */
   void run(Duration time, CompletableFuture<?> stop)
       throws InterruptedException, ExecutionException {
@@ -336,7 +336,7 @@ final class Crowd {
       }
     }
 
-    /** Returns false if the time is over. */
+    /** Sleeps for the given time, and returns false if the run has ended. */
     private boolean pause(long millis) {
       try {
         return !end.await(millis, TimeUnit.MILLISECONDS);

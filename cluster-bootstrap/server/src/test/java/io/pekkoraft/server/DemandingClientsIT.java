@@ -25,9 +25,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} (30). No node may
- * exit, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On a
- * small machine {@code -Draft.clients.nodes=1} puts more load on one node.
+ * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} seconds (30 by
+ * default). No node may exit, and afterwards each must have every confirmed key. If the test fails,
+ * the nodes' logs are kept. On a small machine {@code -Draft.clients.nodes=1} puts more load on one
+ * node.
  */
 @Tag("extended")
 @Tag("load")
@@ -41,14 +42,14 @@ class DemandingClientsIT {
   private final List<RunningProgram> nodes = new ArrayList<>();
 
   @Test
-  void with_128_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-      throws Exception {
+  void nodes_with_128_mib_of_heap_survive_the_crowd(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     serveCrowd("-Xmx128m", directory);
   }
 
   @Test
-  void with_512_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-      throws Exception {
+  void nodes_with_512_mib_of_heap_survive_the_crowd(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     serveCrowd("-Xmx512m", directory);
   }
 
@@ -71,7 +72,7 @@ class DemandingClientsIT {
       await(port, "DELETE /kv/first", 204, directory);
       await(port, "DELETE /locks/l?owner=me", 204, directory);
       assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .as("before idle connections time out")
+          .as("the requests are answered before idle connections time out")
           .isLessThan(Duration.ofSeconds(60));
     } finally {
       nodes.get(0).close();

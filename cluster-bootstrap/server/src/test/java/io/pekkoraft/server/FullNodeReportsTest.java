@@ -58,7 +58,7 @@ class FullNodeReportsTest {
             "a@127.0.0.1:" + FreePorts.take() + "/" + port));
   }
 
-  /** Returns the status and the body, once they contain the pattern. */
+  /** Repeats a GET request until its status code and body contain the pattern, and returns them. */
   private String await(String path, String pattern) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A mistake in the security settings must stop the node from starting, and not leave it
- * unprotected.
+ * A mistake in the security settings must prevent the node from starting. It must never leave the
+ * node running unprotected.
  */
 @Tag("slow")
 class ProtectionSettingsTest {
@@ -65,7 +65,7 @@ class ProtectionSettingsTest {
         "tls { client-authorities = TOKEN }",
         "http.protect-reads = on"
       })
-  void a_protection_in_the_wrong_block_is_refused(String text) {
+  void a_security_setting_in_the_wrong_block_is_refused(String text) {
     assertThatThrownBy(() -> load(text, Map.of()))
         .isInstanceOf(OperatorException.class)
         .hasMessageContainingAll("node.conf: 2", "Move it to pekko-raft.node.http.");
@@ -88,7 +88,7 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void protected_reads_without_credentials_and_wildcard_origins_are_refused() {
+  void protecting_reads_without_credentials_is_refused_and_so_is_a_wildcard_origin() {
     assertThatThrownBy(() -> load("pekko-raft.node.http.protect-reads = on", Map.of()))
         .hasMessageContaining("protect-reads needs token-file");
     assertThatThrownBy(() -> load("pekko-raft.node.http.allowed-origins = [\"*\"]", Map.of()))

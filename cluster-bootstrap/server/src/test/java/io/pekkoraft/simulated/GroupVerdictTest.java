@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the verdict of {@code /health} and the status page matches whether writes really
- * succeed.
+ * Checks that {@code /health} and the status page report correctly whether writes succeed. Both
+ * show the group's {@link HealthVerdict}.
  */
 @Tag("slow")
 class GroupVerdictTest {

@@ -205,12 +205,12 @@ class PluginsTest {
     outdated.delete();
     cluster.elapse(Duration.ofSeconds(1));
     CompletableFuture<String> late = outdated.append("late");
-    cluster.await("an end of the update", LIMIT, () -> outdated.isStopped() || late.isDone());
+    cluster.await("the end of the update", LIMIT, () -> outdated.isStopped() || late.isDone());
     assertThat(entities.await(entities.note("a", "1").read())).isEqualTo("one two");
   }
 
   @Test
-  void a_failed_deletion_still_stops_its_entity_after_an_update_by_another_instance() {
+  void an_entity_whose_deletion_failed_cannot_write_even_after_another_instance_tries_an_update() {
     Note outdated = entities.note("a", "1");
     entities.await(outdated.append("one"));
     Note current = entities.note("a", "1");
@@ -219,14 +219,14 @@ class PluginsTest {
     outdated.delete();
     cluster.elapse(Duration.ofSeconds(1));
     CompletableFuture<String> next = current.append(" three");
-    cluster.await("an end of the update", LIMIT, () -> current.isStopped() || next.isDone());
+    cluster.await("the end of the update", LIMIT, () -> current.isStopped() || next.isDone());
     CompletableFuture<String> late = outdated.append("late");
-    cluster.await("an end of the late update", LIMIT, () -> outdated.isStopped() || late.isDone());
+    cluster.await("the end of the late update", LIMIT, () -> outdated.isStopped() || late.isDone());
     assertThat(entities.await(entities.note("a", "1").append(" four"))).isEqualTo("one two four");
   }
 
   @Test
-  void a_failed_deletion_still_stops_its_entity_after_another_instance_has_recovered() {
+  void an_entity_whose_deletion_failed_cannot_write_even_after_another_instance_recovers() {
     Note outdated = entities.note("a", "1");
     entities.await(outdated.append("one"));
     Note current = entities.note("a", "1");
@@ -283,7 +283,7 @@ class PluginsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the deletion without a revision
+  @SuppressWarnings("deprecation") // deleteObject without a revision is deprecated
   void the_java_interface_of_durable_state_checks_revisions() {
     assertThat(this.<GetObjectResult<Object>>ask(store -> store.getObject("s")))
         .isEqualTo(new GetObjectResult<>(Optional.empty(), 0));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A purge removes the store's files that backups and transfers have left behind. */
+/** A purge removes the store files that backups and snapshot transfers have left behind. */
 @Tag("slow")
 class PurgeTest {
   private static final String STORE_FILE = "glob:**/file-*";

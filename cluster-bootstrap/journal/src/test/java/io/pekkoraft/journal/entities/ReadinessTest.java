@@ -104,7 +104,7 @@ class ReadinessTest {
       changeLock(entities, new ChangeLock(0, Mode.IMPORT, ""));
       cluster.crash("b");
       cluster.start("b");
-      entities.awaitReady("b"); // as a program does before it resumes the import
+      entities.awaitReady("b"); // an importer makes this call before it resumes
 
       for (String name : cluster.names()) {
         RaftHealth health = entities.await(cluster.on(name, it -> PekkoRaft.get(it).health()));

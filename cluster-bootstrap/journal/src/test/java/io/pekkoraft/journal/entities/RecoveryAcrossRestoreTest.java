@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The journal is restored just after an entity on the client-only node b has loaded its snapshot.
- * The rest of the entity's recovery goes to the restored group, where its id has different events.
+ * The entity then finishes its recovery from the restored group, which has different events for its
+ * persistence id.
  */
 @Tag("slow")
 class RecoveryAcrossRestoreTest {

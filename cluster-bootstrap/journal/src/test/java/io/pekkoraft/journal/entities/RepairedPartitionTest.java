@@ -85,7 +85,7 @@ class RepairedPartitionTest {
 
       assertThat(append(entities, "b", "4")).containsExactly("1234", "14");
       assertThat(status(entities, "a", FIRST).configuration())
-          .as("a is the same member")
+          .as("in the other partition, node a is the same member as before")
           .isEqualTo(kept.configuration());
       assertThat(cluster.machine("b").disk().directories("/data"))
           .anyMatch(name -> name.startsWith("set-aside-" + SECOND));
@@ -96,7 +96,8 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_node_that_knows_of_a_repair_does_not_rejoin_the_old_partition() throws IOException {
+  void a_node_that_knows_of_a_recovered_partition_does_not_rejoin_the_old_group()
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
       ApplicationCluster cluster = entities.cluster();
       append(entities, "a", "1");
@@ -202,7 +203,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_placed_journal_is_restored_across_two_nodes() throws IOException {
+  void a_journal_with_placement_can_be_restored_across_two_nodes() throws IOException {
     try (PlacedJournal journal = spread()) {
       OfflineTools tools = new OfflineTools(journal.cluster, work);
       assertThat(tools.set("a", backups).groups())

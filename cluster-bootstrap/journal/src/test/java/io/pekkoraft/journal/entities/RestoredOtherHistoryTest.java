@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An empty backup is restored, and an entity on node b starts again. Then a later backup is
- * restored, which has another event with the same number. Node b has no member, and keeps running.
+ * An empty backup is restored, and an entity on node b writes a new first event. Then a later
+ * backup is restored, which has a different event with the same sequence number. Node b has no
+ * member, and keeps running.
  */
 @Tag("slow")
 class RestoredOtherHistoryTest {

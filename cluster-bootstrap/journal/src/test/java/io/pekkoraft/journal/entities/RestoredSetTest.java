@@ -126,7 +126,7 @@ class RestoredSetTest {
       cluster.names().forEach(cluster::crash);
       new OfflineTools(cluster, work).restore("a", file);
       cluster.start("a");
-      cluster.elapse(Duration.ofSeconds(15)); // a first waits for b and c to answer
+      cluster.elapse(Duration.ofSeconds(15)); // node a first waits for b and c to answer
 
       var health = entities.await(cluster.on("a", system -> PekkoRaft.get(system).health()));
       assertThat(health.ready()).isFalse();

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * An operator slips during an upgrade, or while moving member c to the machine d. The journal is
- * held at version 1, and has the event 1.
+ * Tests an operator's mistakes during an upgrade, or while moving member c to the machine d. At the
+ * start of each test, the setting {@code without-features} holds the journal at version 1, and the
+ * journal contains the event "1".
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -57,7 +58,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void the_hold_is_left_out_on_one_node_which_later_leads() {
+  void a_node_that_lacks_the_version_hold_raises_the_version_only_when_it_leads() {
     String leader = entities.leader();
     String forgotten = cluster.others(leader).get(0);
     restart(forgotten, WITHOUT_HOLD);
@@ -70,13 +71,13 @@ class RolloutSlipsTest {
             system -> entities.member(leader).transferLeadership(NodeId.of(forgotten), LIMIT)));
     assertThat(settledVersions()).containsOnly(2);
 
-    restart(forgotten, ""); // The hold comes too late, and must not stop anybody.
+    restart(forgotten, ""); // Restoring the setting too late must not stop any node.
     assertThat(append(forgotten, "3")).isEqualTo("123");
     assertThat(settledVersions()).containsOnly(2);
   }
 
   @Test
-  void the_next_node_is_stopped_before_the_previous_one_has_returned() {
+  void stopping_a_second_node_too_early_causes_an_outage_only_until_the_first_returns() {
     cluster.terminate("c");
     append("a", "2");
     cluster.terminate("b");
@@ -89,7 +90,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void a_moved_member_is_not_corrected_in_the_lists_of_the_others() {
+  void a_moved_member_is_not_ready_while_the_others_list_its_old_address() {
     copyToSpare();
     restart("d", AS_C + NEW_LIST);
     assertThat(append("a", "2")).isEqualTo("12");
@@ -103,7 +104,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void a_moved_member_still_lists_its_old_address() {
+  void a_moved_member_that_still_lists_its_old_address_fails_to_start() {
     copyToSpare();
     assertThatThrownBy(() -> restart("d", AS_C))
         .hasStackTraceContaining("Correct the id, its entry in the list");
@@ -111,7 +112,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void the_old_machine_of_a_moved_member_is_started_again() {
+  void restarting_the_old_machine_of_a_moved_member_does_not_disturb_the_group() {
     copyToSpare();
     restart("d", AS_C + NEW_LIST);
     List.of("a", "b").forEach(id -> restart(id, NEW_LIST));

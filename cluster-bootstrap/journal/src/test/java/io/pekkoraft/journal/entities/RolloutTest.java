@@ -73,7 +73,7 @@ class RolloutTest {
     return entities.await(cluster.on(id, system -> PekkoRaft.get(system).health()));
   }
 
-  /** Waits up to 15 s for the pods to be ready, and returns the reasons of those that are not. */
+  /** Waits up to 15 s for the pods to be ready, and returns the reason for each pod that is not. */
   private Map<String, String> unready(String ids) {
     Map<String, String> reasons = new TreeMap<>();
     Duration end = cluster.now().plusSeconds(15);

@@ -145,7 +145,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void a_newly_formed_journal_adds_no_set_to_the_backups_of_the_lost_one() {
+  void a_newly_formed_journal_adds_no_set_to_the_backups_of_a_lost_journal() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(schedule(backups, "1 s")))) {
       ApplicationCluster cluster = entities.cluster();

@@ -84,7 +84,9 @@ class SharedConfigurationTest {
     roll("f");
     SteadyDiaries newList = write("f");
     roll("e");
-    assertThat(members("coordination").describe()).as("ready means voting").isEqualTo("a, b, c, e");
+    assertThat(members("coordination").describe())
+        .as("a listed pod is already a voter when it becomes ready")
+        .isEqualTo("a, b, c, e");
     roll("dcb");
     assertWritesSucceed(oldList);
     roll("a");
@@ -152,7 +154,9 @@ class SharedConfigurationTest {
     entities = SimulatedEntities.start(kit);
     cluster = entities.cluster();
     cluster.elapse(Duration.ofSeconds(2));
-    assertThat(ask("d", PekkoRaft::health).ready()).as("a client before the forming").isFalse();
+    assertThat(ask("d", PekkoRaft::health).ready())
+        .as("a client is not ready before the groups are formed")
+        .isFalse();
     List<String> formed = ask("d", raft -> raft.form(LIMIT));
     assertThat(formed).contains("coordination");
     each("def").forEach(cluster::crash);

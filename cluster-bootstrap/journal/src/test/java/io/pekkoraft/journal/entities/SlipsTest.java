@@ -29,10 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An operator leaves out a step of a procedure, does it twice, does it on the wrong node, or
- * interrupts it. Each partition has the event 1, which is in the backup, and the later event 2.
- * {@link RolloutSlipsTest} has the slips of upgrades and moves, and {@code CartsSlipsIT} has those
- * that need real processes.
+ * Tests an operator's mistakes in a restore or a recovery: a step is left out, done twice, done on
+ * the wrong node, or interrupted. Each partition has the event "1", which is in the backup, and the
+ * later event "2". {@link RolloutSlipsTest} covers mistakes in upgrades and moves, and {@code
+ * CartsSlipsIT} covers those that need real processes.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -53,7 +53,7 @@ class SlipsTest {
     append("a", "1");
     tools.set("a", backups);
     append("a", "2");
-    cluster.elapse(Duration.ofSeconds(1)); // all members store it
+    cluster.elapse(Duration.ofSeconds(1)); // lets all members store the event
     cluster.names().forEach(id -> cluster.configure(id, JOIN));
   }
 
@@ -64,7 +64,7 @@ class SlipsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void one_node_is_restored_or_recovered_while_the_others_work(boolean recovers)
+  void a_node_that_is_restored_or_recovered_while_the_others_work_refuses_to_start(boolean recovers)
       throws IOException {
     SteadyDiaries load =
         cluster.on("a", system -> new SteadyDiaries(system, "a", Duration.ofMillis(200)));
@@ -84,7 +84,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_restored_node_lists_only_itself() throws IOException {
+  void a_restored_node_refuses_to_start_even_if_it_lists_only_itself() throws IOException {
     restore("c");
     cluster.elapse(LONGER_THAN_CHECK);
     cluster.configure("c", "pekko-raft.node.members = [{ id = c, host = c, port = 2551 }]");
@@ -95,7 +95,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_restored_node_starts_while_the_others_have_no_leader() throws IOException {
+  void a_restored_node_refuses_to_start_even_if_the_others_have_no_leader() throws IOException {
     restore("c");
     cluster.cut("a", "b");
     cluster.elapse(Duration.ofSeconds(5));
@@ -107,7 +107,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_refused_node_is_restarted_while_the_others_are_away() throws IOException {
+  void a_node_that_refused_to_start_refuses_again_while_the_others_are_down() throws IOException {
     restore("c");
     assertIsRefused("c");
     cluster.names().forEach(cluster::losePower);
@@ -116,7 +116,7 @@ class SlipsTest {
   }
 
   @Test
-  void the_refusal_is_deleted_while_the_others_still_work() throws IOException {
+  void deleting_the_refusal_file_has_no_effect_while_the_others_still_work() throws IOException {
     restore("c");
     assertIsRefused("c");
     cluster.crash("c");
@@ -132,7 +132,8 @@ class SlipsTest {
   /** A rebuilt machine may first have a wrong certificate, or wrong addresses in its list. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_node_reaches_the_others_only_at_its_second_start(boolean recovers) throws IOException {
+  void a_restored_node_that_reaches_the_others_only_at_its_second_start_then_refuses_to_run(
+      boolean recovers) throws IOException {
     cluster.crash("c");
     if (recovers) {
       tools.recoverAll("c");
@@ -151,7 +152,8 @@ class SlipsTest {
   }
 
   @Test
-  void a_restored_node_stops_asking_once_another_has_joined_it() throws IOException {
+  void a_restored_node_removes_its_restore_mark_once_another_node_has_joined_it()
+      throws IOException {
     cluster.names().forEach(cluster::crash);
     tools.restore("a", backups);
     start("a");
@@ -163,7 +165,8 @@ class SlipsTest {
   }
 
   @Test
-  void the_first_start_of_a_restored_node_is_interrupted() throws IOException {
+  void a_restored_node_still_refuses_to_start_after_its_first_start_was_interrupted()
+      throws IOException {
     restore("c");
     cluster.isolate("c");
     cluster.start("c");
@@ -180,7 +183,7 @@ class SlipsTest {
   }
 
   @Test
-  void the_others_keep_their_directories_and_the_operator_then_follows_the_refusal()
+  void a_restore_fails_while_the_others_keep_their_data_and_works_after_the_advised_steps()
       throws IOException {
     cluster.names().forEach(cluster::crash);
     tools.restore("a", backups);
@@ -199,7 +202,7 @@ class SlipsTest {
   }
 
   @Test
-  void the_restore_is_repeated_on_the_next_node() throws IOException {
+  void a_second_node_that_is_restored_from_the_same_backup_refuses_to_start() throws IOException {
     cluster.names().forEach(cluster::crash);
     tools.restore("a", backups);
     start("a");
@@ -212,7 +215,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_recovery_is_run_twice_and_a_survivor_without_a_majority_is_not_stopped()
+  void a_repeated_recovery_is_refused_and_a_survivor_left_running_is_told_to_rejoin()
       throws IOException {
     List.of("a", "b").forEach(cluster::crash);
     tools.recoverAll("a");
@@ -227,7 +230,7 @@ class SlipsTest {
   }
 
   @Test
-  void init_is_run_after_a_restore() throws IOException {
+  void running_init_after_a_restore_keeps_the_restored_data() throws IOException {
     cluster.names().forEach(cluster::crash);
     tools.restore("a", backups);
     List.of("b", "c").forEach(id -> cluster.machine(id).disk().wipe());
@@ -244,7 +247,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_mark_that_an_older_release_has_left_does_not_stop_a_member() throws IOException {
+  void a_restore_mark_left_by_an_older_release_does_not_stop_a_member() throws IOException {
     cluster.crash("c");
     Path data = tools.export("c");
     Files.createFile(data.resolve(RestoreMark.NAME));
@@ -256,7 +259,7 @@ class SlipsTest {
   }
 
   @Test
-  void the_disk_of_a_second_node_is_emptied_before_the_first_has_rejoined() throws IOException {
+  void emptying_two_disks_at_once_requires_a_recovery_which_keeps_the_data() throws IOException {
     List.of("b", "c").forEach(cluster::crash);
     List.of("b", "c").forEach(id -> cluster.machine(id).disk().wipe());
     List.of("b", "c").forEach(cluster::start);
@@ -271,7 +274,8 @@ class SlipsTest {
   }
 
   @Test
-  void the_kept_directory_of_a_repair_is_started_after_the_node_has_run() throws IOException {
+  void starting_a_node_on_its_directory_from_before_a_restore_loses_no_later_write()
+      throws IOException {
     cluster.crash("a");
     Path kept = tools.export("a");
     tools.restoreBeside("a", backups, "journal-1-of-2");
@@ -299,7 +303,9 @@ class SlipsTest {
         && cluster.now().compareTo(end) < 0) {
       cluster.elapse(Duration.ofMillis(500));
     }
-    cluster.elapse(Duration.ofSeconds(2)); // A member that started anyway would reach the others.
+    cluster.elapse(
+        Duration.ofSeconds(
+            2)); // If a member had started anyway, it would reach the others in this time.
     assertThat(health(id).ready()).isFalse();
     assertThat(health(id).reason()).contains("is still running on", "empty data directory");
   }

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each includable configuration file in a JVM that has only the dependencies it requires.
- * Other tests have optional libraries such as Sharding on their class path, so they would miss an
- * accidental dependency.
+ * Runs each includable configuration file in a JVM that has only the dependencies that the file
+ * requires. Other tests have optional libraries such as Sharding on their class path, so they would
+ * miss an accidental dependency.
  */
 @Tag("slow")
 class SmallestDependencyTest {

@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Makes the reads of a process's journal stores hang. Each member has an actor for these reads, and
- * keeps applying commands without it.
+ * Makes all reads from the journal stores of one process hang. It suspends the actor that each
+ * member has for these reads. The members keep applying commands meanwhile.
  */
 public final class StoreReaders {
   private StoreReaders() {}

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The target of a move has a complete log, but its store does not work. */
+/** A replica is moved to a node that receives the whole log, but whose store does not work. */
 @Tag("slow")
 class StuckMoveTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Entities and queries use the other members while the member of their node cannot serve. */
+/** Entities and queries use the other members while the member on their own node is unavailable. */
 @Tag("slow")
 class UnavailableMemberTest {
   private static final Duration SOON = Duration.ofSeconds(2);
@@ -68,7 +68,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_member_that_fetches_the_history_is_avoided() {
+  void a_member_that_is_still_catching_up_is_avoided() {
     cluster.crash(node);
     cluster.machine(node).disk().wipe();
     cluster.others(node).forEach(entities::commit);
@@ -202,14 +202,16 @@ class UnavailableMemberTest {
     cluster.elapse(Duration.ofSeconds(3));
     assertThat(purge).isNotDone();
     var status = entities.await(cluster.on(node, system -> entities.member(node).status()));
-    assertThat(status.snapshotIndex()).as("the store is rewritten only afterwards").isZero();
+    assertThat(status.snapshotIndex())
+        .as("the store is rewritten only after the member has caught up")
+        .isZero();
     cluster.network().holdNothing();
     cluster.network().releaseAll();
     entities.await(purge);
   }
 
   @Test
-  void without_a_majority_the_member_answers_the_reads_that_need_no_leader() {
+  void without_a_majority_the_local_member_answers_the_reads_that_need_no_leader() {
     cluster.machine(node).hang(STATE_MACHINE::equals);
     Diary diary = assertServed();
     cluster.elapse(Duration.ofMillis(200));
@@ -221,7 +223,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_recovery_that_finds_no_majority_is_counted_as_a_failure() {
+  void an_entity_recovery_that_finds_no_majority_is_counted_as_a_failure() {
     cluster.others(node).forEach(cluster::crash);
     cluster.elapse(Duration.ofSeconds(3));
     Diary diary = entities.diary(node, "1");
@@ -266,7 +268,7 @@ class UnavailableMemberTest {
     return diary;
   }
 
-  /** The node's member gets heartbeats, but neither entries nor a snapshot. */
+  /** Holds back entries and snapshots, so that the node's member gets only heartbeats. */
   private void withholdLog() {
     cluster
         .network()

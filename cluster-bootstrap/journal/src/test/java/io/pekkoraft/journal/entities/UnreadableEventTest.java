@@ -16,7 +16,9 @@ import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.Test;
 
-/** A query fails on an unreadable event only after its consumer has finished the earlier ones. */
+/**
+ * A query fails on an unreadable event only after its consumer has processed the earlier events.
+ */
 class UnreadableEventTest {
   /** Cannot read the event "bad". */
   public static final class Picky implements EventAdapter {
@@ -40,7 +42,7 @@ class UnreadableEventTest {
   }
 
   @Test
-  void a_consumer_finishes_the_event_before_an_unreadable_one() {
+  void a_consumer_finishes_all_events_that_precede_an_unreadable_one() {
     String settings =
         """
         pekko-raft.journal.events {

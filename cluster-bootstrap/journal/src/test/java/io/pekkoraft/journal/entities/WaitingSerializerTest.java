@@ -31,7 +31,10 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** A slow asynchronous serializer, such as one that fetches a key, delays only its own entity. */
 class WaitingSerializerTest {
-  /** Takes {@code seconds} to serialize or deserialize. A negative value makes that fail. */
+  /**
+   * Takes {@code seconds} to serialize or deserialize. If the value is negative, serialization
+   * fails.
+   */
   record Secret(int seconds) {
     @Override
     public String toString() {
@@ -144,7 +147,7 @@ class WaitingSerializerTest {
   }
 
   @Test
-  void a_snapshot_is_saved_before_the_next_request_of_its_id() {
+  void a_snapshot_is_saved_before_the_next_request_for_the_same_persistence_id_runs() {
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one"));
     entity.expect(cluster, "stored 1");

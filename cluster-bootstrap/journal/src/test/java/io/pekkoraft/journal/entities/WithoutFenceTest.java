@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The node c has turned {@code fence-by-recovery} off. */
 class WithoutFenceTest {
   @Test
-  void an_entity_saves_a_snapshot_although_its_id_still_has_an_owner() {
+  void an_entity_saves_a_snapshot_although_another_node_still_owns_its_persistence_id() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config("c", "pekko-raft.journal.fence-by-recovery = off"))) {
       ApplicationCluster cluster = entities.cluster();

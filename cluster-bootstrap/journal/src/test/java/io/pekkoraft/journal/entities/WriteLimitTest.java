@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The default limit of 1 MiB counts the application's bytes. */
+/** The default limit of 1 MiB for a write counts only the application's own bytes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WriteLimitTest {

@@ -28,7 +28,7 @@ class WriteRepliesTest {
   }
 
   @Test
-  void a_reply_needs_neither_the_thread_of_the_plugin_nor_one_for_callbacks() {
+  void a_reply_needs_neither_the_plugin_dispatcher_nor_the_callback_dispatcher() {
     try (var entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       String follower = cluster.others(entities.leader()).get(0);

@@ -55,7 +55,9 @@ class BackgroundWorkTest {
       throws IOException {
     append(1);
     assertThat(applier.takeSnapshot(commits::add)).isNull();
-    assertThat(applier.storedIndex()).as("too late to skip").isEqualTo(1);
+    assertThat(applier.storedIndex())
+        .as("the commit has begun, so it is too late to skip the command")
+        .isEqualTo(1);
     append(2);
     assertThat(commits.get(0).get()).isEqualTo(new NodeCommand.SnapshotTaken(1, "", 0, ""));
     journal.machine.rollback();
@@ -63,7 +65,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void a_commit_that_fails_in_the_background_does_not_shorten_the_log() {
+  void a_store_commit_that_fails_in_the_background_does_not_shorten_the_log() {
     append(1);
     applier.takeSnapshot(commits::add);
     journal.store.close();
@@ -93,7 +95,8 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void views_are_limited_and_all_reads_end_before_the_state_is_replaced() throws IOException {
+  void open_store_views_are_limited_and_all_reads_end_before_the_state_is_replaced()
+      throws IOException {
     append(1);
     List<Read> all = new ArrayList<>();
     for (int i = 0; i < 100; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pages of an index in which RocksDB still holds the tombstones of deleted keys. */
+/** Tests paging through an index in which RocksDB still holds the tombstones of deleted keys. */
 @Tag("slow")
 class DeletedKeysTest {
   private static final int KEYS = 5000;

@@ -59,7 +59,7 @@ class JournalBytesTest {
 
   private final MachineUnderTest journal = new MachineUnderTest(2);
 
-  /** Reads hexadecimal fields. One that begins with L is a number of eight bytes. */
+  /** Parses hexadecimal fields. A field that begins with L is an eight-byte number. */
   private static byte[] bytes(String fields) {
     StringBuilder hex = new StringBuilder();
     for (String field : fields.trim().split(" +", -1)) {
@@ -128,7 +128,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void version_2_stores_the_persistence_id_of_an_upload_and_remembers_its_deletion()
+  void version_2_stores_the_persistence_id_of_a_snapshot_upload_and_remembers_a_deletion()
       throws IOException {
     journal.machine.useVersion(2);
     PageQuery traces = new PageQuery.SnapshotTraces("a|b");
@@ -141,7 +141,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void the_queries_of_a_stored_snapshot_have_these_bytes_and_answers() throws IOException {
+  void the_queries_have_these_bytes_and_these_answers_after_a_restore() throws IOException {
     journal.machine.restore(new ByteArrayInputStream(bytes(IMAGE)));
     PageQuery.Window window = new PageQuery.Window(1, 0xfffff, 200);
     String within = "L1 Lfffff c801";
@@ -184,7 +184,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void a_close_has_these_bytes_and_never_sets_the_clock_back() {
+  void a_close_operation_has_these_bytes_and_never_sets_the_clock_back() {
     String close = "0c 07 28636c6f636b29 ";
     assertThat(new JournalOperation.Close(0x1000).encode()).isEqualTo(bytes(close + "L1000"));
 

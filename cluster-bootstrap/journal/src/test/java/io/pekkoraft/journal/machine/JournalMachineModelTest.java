@@ -45,9 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
- * of order and several times. One member is compared with {@link JournalModel}. A second member
- * with a smaller cache is randomly committed, rolled back and restored, and must stay equal to the
- * first. Both begin in version 1, and change to version 2 at a random step.
+ * of order and several times. One member is compared with {@link JournalModel}. A second member has
+ * a smaller cache, and its store is randomly committed, rolled back and restored. Its state must
+ * stay equal to that of the first member. Both members begin in version 1, and change to version 2
+ * at a random step.
  */
 @Tag("slow")
 class JournalMachineModelTest {
@@ -68,7 +69,8 @@ class JournalMachineModelTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
-    // The model has no import or export, so it must never be locked. See MigrationLockTest.
+    // These runs have no import or export, so no result may be LOCKED. MigrationLockTest covers
+    // that result.
     assertThat(codes)
         .containsOnlyKeys(EnumSet.complementOf(EnumSet.of(Code.LOCKED)))
         .allSatisfy((c, n) -> assertThat(n).isGreaterThan(SEEDS));
@@ -244,7 +246,8 @@ class JournalMachineModelTest {
     }
 
     /**
-     * Updates the model. In version 1, an unfinished deletion may have removed the oldest events.
+     * Applies a deletion to the model. In version 1, an unfinished deletion may already have
+     * removed the oldest events.
      */
     private void deleted(String id, long to, OperationResult result) {
       if (result.code() == Code.DONE) {
@@ -334,7 +337,8 @@ class JournalMachineModelTest {
     }
 
     /**
-     * Checks a full scan, and then random ranges whose bounds are at or next to an item's stamp.
+     * Checks a full scan, and then random ranges whose bounds are at or next to an item's stamp
+     * (its position in the journal).
      */
     private <T> void checkPages(
         Function<PageQuery.Window, PageQuery> query,

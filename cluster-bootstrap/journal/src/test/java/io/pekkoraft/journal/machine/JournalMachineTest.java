@@ -71,7 +71,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_write_is_stored_only_if_it_follows_the_highest_number() {
+  void a_write_is_stored_only_if_it_follows_the_highest_sequence_number() {
     assertThat(journal.apply(A, write(1, 40, 41, 43))).isEqualTo(DONE);
     assertThat(journal.apply(A, write(2, 41, 42)).code()).isEqualTo(Code.CONFLICT);
     assertThat(journal.apply(A, write(3, 44, 45)).code()).isEqualTo(Code.CONFLICT);
@@ -217,7 +217,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void the_head_of_an_id_expires_only_if_the_id_has_no_events() {
+  void the_metadata_of_an_id_expires_only_if_the_id_has_no_events() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
     for (int i = 0; i < 20; i++) {
       journal.apply(A, new Open("unused" + i, 3 + i));
@@ -227,7 +227,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void events_are_deleted_in_steps_and_leave_only_the_head_and_the_id() {
+  void events_are_deleted_in_steps_and_leave_only_the_id_and_its_metadata() {
     journal.apply(A, write(1, 0, LongStream.rangeClosed(1, 10).toArray()));
     assertThat(journal.apply(A, new DeleteEvents(ID, true, Long.MAX_VALUE))).isEqualTo(next(10));
     assertThat(journal.numbersOf(ID)).hasSize(10);
@@ -407,13 +407,19 @@ class JournalMachineTest {
     assertThat(malformed).isBetween(100, 4 * valid.length);
   }
 
-  /** Commits a first command. Before that, a malformed command would stop the member. */
+  /**
+   * Commits a valid first command, because a log that begins with a malformed command stops the
+   * member.
+   */
   private void beginJournal() throws IOException {
     journal.machine.apply(1, new JournalBatch(A, 1, 1, 0, List.of(new Open("other", 1))).encode());
     journal.machine.commit(new byte[1]);
   }
 
-  /** If the member continued, its next store commit would discard the other group's log. */
+  /**
+   * The log belongs to an application's group that has the journal's name. If the member continued,
+   * its next store commit would discard that log.
+   */
   @Test
   void the_log_of_another_group_with_the_same_name_stops_the_member() {
     assertThatThrownBy(() -> journal.machine.apply(1, new byte[] {'a', 'd', 'd'}))
@@ -441,7 +447,8 @@ class JournalMachineTest {
                 new Class<?>[] {OrderedStore.class},
                 (proxy, method, arguments) -> {
                   if (method.getName().equals("put") && putsLeft[0]-- == 0) {
-                    throw new IllegalArgumentException("the same type as for a malformed command");
+                    throw new IllegalArgumentException(
+                        "a store failure with the same type as for a malformed command");
                   }
                   return method.invoke(real, arguments);
                 });

@@ -38,7 +38,7 @@ final class MachineUnderTest {
   final JournalMachine machine;
   final Timers timers = new Timers();
 
-  /** The time of day, the epoch and the epoch count of the next commands. */
+  /** This field and the next two are copied into the {@link JournalBatch} of each command. */
   long micros = 1000;
 
   long epoch = 1;
@@ -81,7 +81,7 @@ final class MachineUnderTest {
     return applyAll(bootId, operation).get(0);
   }
 
-  /** Returns false if no timer runs. */
+  /** Fires the machine's timer, or returns false if no timer is running. */
   boolean fireTimer() {
     if (!timers.isRunning) {
       return false;

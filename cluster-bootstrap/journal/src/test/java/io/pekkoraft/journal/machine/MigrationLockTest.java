@@ -73,7 +73,7 @@ class MigrationLockTest {
   }
 
   @Test
-  void an_export_stops_all_writes_and_sees_the_cached_heads() {
+  void an_export_stops_all_writes_and_sees_entity_metadata_that_is_only_in_the_cache() {
     journal.apply(B, USES.get(1));
     journal.apply(A, lock(0, Mode.EXPORT));
     USES.forEach(use -> assertThat(journal.apply(A, use)).isEqualTo(LOCKED));

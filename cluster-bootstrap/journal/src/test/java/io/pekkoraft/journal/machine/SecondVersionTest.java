@@ -102,7 +102,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void deleting_all_snapshots_of_an_id_removes_its_uploads_and_all_version_1_uploads()
+  void deleting_all_snapshots_of_an_id_removes_its_unfinished_uploads_and_all_from_version_1()
       throws IOException {
     byte[] part = {'p'};
     journal.machine.useVersion(1);
@@ -218,7 +218,7 @@ class SecondVersionTest {
   void one_wrong_clock_among_three_moves_the_time_by_a_minute_at_most() throws IOException {
     report("a", NOW + YEAR, false);
     report("b", NOW, false);
-    assertThat(clock()).as("after reports alone").isZero();
+    assertThat(clock()).as("reports alone do not advance the clock").isZero();
     report("c", NOW - SECOND, false);
     restart();
     journal.micros = NOW + YEAR;
@@ -285,7 +285,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void low_space_on_one_voter_fails_no_write_while_the_first_reports_arrive() {
+  void low_space_on_one_voter_fails_no_write_before_all_voters_have_reported() {
     report("a", NOW, false);
     report("b", NOW, true);
 
@@ -335,7 +335,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void a_clock_that_is_behind_does_not_shorten_a_gap_while_another_voter_is_down() {
+  void a_clock_that_is_behind_does_not_shorten_an_offset_gap_while_another_voter_is_down() {
     journal.apply(A, write(ID, 0, 1));
     long lost = NOW + 30 * MINUTE;
 
@@ -350,7 +350,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void an_import_leaves_a_gap_only_for_the_items_that_get_new_offsets() {
+  void an_import_leaves_an_offset_gap_only_for_the_items_that_get_new_offsets() {
     journal.apply(A, new ChangeLock(0, Mode.IMPORT, ""));
     long kept = Stamps.ofOrdering(7, "note|1");
     journal.apply(A, new ImportState(new EntityState("note|1", kept, 1, value("x"), "", 0)));
@@ -362,7 +362,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void the_gap_of_an_import_that_began_in_version_1_contains_no_imported_event() {
+  void the_offset_gap_of_an_import_that_began_in_version_1_contains_no_imported_event() {
     journal.machine.useVersion(1);
     journal.apply(A, new ChangeLock(0, Mode.IMPORT, ""));
     journal.apply(A, new ImportEvents(List.of(new StampedEvent(ID, 0, event(1)))));

@@ -30,7 +30,7 @@ class ListedIdsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void a_byte_order_mark_is_no_part_of_the_first_id(String encoding) throws IOException {
+  void a_byte_order_mark_is_not_part_of_the_first_id(String encoding) throws IOException {
     assertImports(read("\uFEFFCart|1\r\nCart|é\r\n", encoding), "Cart|1", "Cart|é");
   }
 

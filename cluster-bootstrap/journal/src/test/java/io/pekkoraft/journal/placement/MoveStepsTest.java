@@ -146,7 +146,8 @@ class MoveStepsTest {
         Configuration next = next(table, members, up, ready);
 
         String what =
-            "seed %d: %s gives %s, ready are %s".formatted(seed, move, next.describe(), ready);
+            "seed %d: %s gives %s, and the ready nodes are %s"
+                .formatted(seed, move, next.describe(), ready);
         assertThat(workingVoters(next, ready))
             .as(what)
             .isGreaterThanOrEqualTo(Math.min(3, workingVoters(members, ready)));
@@ -192,7 +193,7 @@ class MoveStepsTest {
     PlacementTable table = planner.plan(five, all, 0);
     assertThat(table.move()).hasToString("p from a to d");
 
-    // The lag of a target that applies nothing goes up and down.
+    // The target applies nothing, but its lag still goes up and down, which is not progress.
     planner.plan(table.withProgress(new Progress(0, 0)), all, 0);
     planner.plan(table.withProgress(new Progress(5, 0)), all, HALF_A_MINUTE);
     table = planner.plan(table.withProgress(new Progress(0, 0)), all, 2 * HALF_A_MINUTE);

@@ -40,7 +40,7 @@ class PlacementRuleTest {
         table = settle(table, table.nodes().keySet(), seed);
         checkEven(table, seed);
         assertThat(new PlacementRule(table, someOf(table, random)).next(Set.of()))
-            .as("seed %d: a failure moves nothing", seed)
+            .as("seed %d: a failure of nodes moves no replica", seed)
             .isEmpty();
         assertThat(TableFormat.decode(TableFormat.encode(table))).isEqualTo(table);
       }

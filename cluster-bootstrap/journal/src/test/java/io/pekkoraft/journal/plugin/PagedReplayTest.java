@@ -19,7 +19,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Another instance that still owns the id deletes events between two pages of a replay. */
+/**
+ * Between two pages of an entity's replay, another instance of the entity, which still owns the
+ * persistence id, deletes events.
+ */
 class PagedReplayTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long EVENTS = 1010;

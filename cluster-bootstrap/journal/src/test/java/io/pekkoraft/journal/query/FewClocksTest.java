@@ -77,7 +77,7 @@ class FewClocksTest {
   }
 
   @Test
-  void stamps_follow_the_time_of_day_while_one_of_two_full_members_is_down() {
+  void event_times_follow_the_time_of_day_while_one_of_two_full_members_is_down() {
     try (QueryCluster world = withWitness()) {
       world.cluster.crash("a");
       world.cluster.elapse(Duration.ofSeconds(90));
@@ -89,7 +89,7 @@ class FewClocksTest {
   }
 
   @Test
-  void in_a_group_with_a_witness_one_clock_that_is_behind_does_not_stop_the_time() {
+  void in_a_group_with_a_witness_one_clock_that_is_behind_does_not_stop_the_journals_time() {
     try (QueryCluster world = withWitness()) {
       world.cluster.machine("a").setTimeOfDayError(Duration.ofHours(-1));
       world.cluster.elapse(Duration.ofSeconds(30));

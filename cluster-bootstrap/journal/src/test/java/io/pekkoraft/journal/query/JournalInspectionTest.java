@@ -166,7 +166,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void json_keeps_its_decimals_and_the_fields_that_the_class_has_lost() throws IOException {
+  void json_keeps_its_decimals_and_the_fields_that_the_class_no_longer_has() throws IOException {
     String json = "{\"amount\":100.00,\"email\":\"a@example.org\"}";
     byte[] cbor =
         new CBORMapper()
@@ -181,10 +181,10 @@ class JournalInspectionTest {
   }
 
   @Test
-  void a_compressed_value_is_expanded_only_up_to_the_cut() {
+  void a_compressed_value_is_expanded_only_up_to_the_display_limit() {
     InJson large = new InJson("x".repeat(4 << 20), 1);
     byte[] gzip = world.serialize(large).bytes();
-    gzip[gzip.length - 1]++; // a reader that reaches the end fails
+    gzip[gzip.length - 1]++; // corrupts the end, so that reading the whole value would fail
     byte[] lz4 = HexFormat.of().parseHex("87d96df6" + "01000000");
 
     StoredItem item = shown("Packed|1", storedAs(large, gzip));
@@ -234,7 +234,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void the_end_is_the_offset_of_the_last_event_and_later_events_follow_it() {
+  void the_end_offset_is_that_of_the_last_event_and_later_events_follow_it() {
     assertThat(world.<Offset>admin("b", admin -> admin.endOfTag("end")))
         .isEqualTo(Offset.noOffset());
     List.of(0, 3, 1)
@@ -273,7 +273,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void pages_end_at_the_lowest_and_the_highest_number() {
+  void paging_ends_at_the_lowest_and_the_highest_sequence_number() {
     snapshot("Ends|1", 0, "empty");
     world.store("Ends|1", "", "1");
 

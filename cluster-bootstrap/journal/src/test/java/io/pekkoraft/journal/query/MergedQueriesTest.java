@@ -108,7 +108,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void live_queries_share_their_commands_and_send_none_while_they_have_no_events() {
+  void live_queries_share_the_commands_that_advance_the_clocks_and_send_none_while_idle() {
     List<Running<EventEnvelope>> live = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       live.add(world.run("b", journal.eventsByTag(TAG, noOffset())));
@@ -116,13 +116,17 @@ class MergedQueriesTest {
     long before = logEntries();
     world.store(idIn("Other", 1), "other", "x");
     cluster.elapse(Duration.ofSeconds(1));
-    assertThat(logEntries() - before).as("an open and a write").isEqualTo(2);
+    assertThat(logEntries() - before)
+        .as("log entries: one to open the id, and one for a write")
+        .isEqualTo(2);
 
     store(1, "event");
     cluster.elapse(Duration.ofMillis(50));
     assertThat(live).allMatch(query -> query.items().size() == 1);
     cluster.elapse(Duration.ofSeconds(12));
-    assertThat(logEntries() - before).as("the same again, and three closes").isEqualTo(7);
+    assertThat(logEntries() - before)
+        .as("two entries for the second event, and three that advance the other partitions' clocks")
+        .isEqualTo(7);
   }
 
   @Test
@@ -229,7 +233,8 @@ class MergedQueriesTest {
   }
 
   @Test
-  void an_offset_in_the_gap_of_another_partition_is_valid() throws IOException {
+  void an_offset_is_valid_although_another_partition_lost_that_time_range_in_a_restore()
+      throws IOException {
     backUp(0);
     store(1, "kept");
     Offset offset = current(noOffset()).get(0).offset();
@@ -241,7 +246,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void an_offset_within_a_split_event_is_valid_although_the_previous_partition_has_a_gap()
+  void an_offset_just_before_an_event_is_valid_although_it_points_into_a_restored_partition()
       throws IOException {
     String first =
         Stream.iterate(0, i -> i + 1)
@@ -272,7 +277,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_projection_gets_new_events_from_a_partition_restored_to_before_its_offset()
+  void a_projection_gets_new_events_after_its_partition_is_restored_to_an_older_state()
       throws IOException {
     int source = (FOUR.ofId("pekko-raft-projection|orders|key") + 1) % 4;
     List<Object> handled = new ArrayList<>();
@@ -373,7 +378,7 @@ class MergedQueriesTest {
 
   /**
    * Stores an event while the clocks of all nodes are an hour ahead. If only the client's clock
-   * were ahead, the journal would not adopt its time.
+   * were ahead, the journal would not adopt the client's time.
    */
   private void storeAhead(int partition, String event) {
     setClocksAhead(Duration.ofHours(1));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how a query validates its offset after a restore, and which partitions that involves. */
+/** Tests how a query validates its offset after a restore, and which partitions the check needs. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class OffsetCheckTest {
@@ -86,13 +86,15 @@ class OffsetCheckTest {
   }
 
   @Test
-  void a_lost_offset_is_refused_although_a_client_of_0_3_0_writes_first() throws IOException {
+  void a_lost_offset_is_refused_although_a_client_of_release_0_3_0_writes_first()
+      throws IOException {
     try (QueryCluster world = partitioned(1)) {
       store(world, FIRST, "kept");
       List<Path> backups = backUp(world, 1);
       Offset lost = store(world, FIRST, "lost");
       restore(world, backups);
-      // With one partition, such a client sends its first command at once, and names no epoch.
+      // With one partition, a client of release 0.3.0 sends its first command at once, without an
+      // epoch.
       world.ask(
           "a",
           system ->
@@ -108,7 +110,8 @@ class OffsetCheckTest {
   }
 
   @Test
-  void a_query_warns_if_another_partition_was_restored_to_before_its_offset() throws IOException {
+  void a_query_warns_if_another_partition_was_restored_to_a_time_before_the_offset()
+      throws IOException {
     try (QueryCluster world = partitioned(2)) {
       Offset ofBoth = store(world, SECOND, "kept");
       Path older = world.backUp(1, directory);

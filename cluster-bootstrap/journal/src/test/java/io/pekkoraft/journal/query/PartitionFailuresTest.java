@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes have a member of each partition, and one or two of them are lost. */
+/** Each of three nodes has a member of every partition. One or two of the nodes are lost. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PartitionFailuresTest {
@@ -56,7 +56,8 @@ class PartitionFailuresTest {
       world.cluster.machine("b").setTimeOfDayError(Duration.ofHours(1));
       world.store(ids.get(3), TAG, "ahead");
       world.cluster.machine("b").setTimeOfDayError(Duration.ZERO);
-      // This query does not advance the other partitions' clocks, so they stay behind its offset.
+      // This query does not advance the other partitions' clocks, so those clocks stay behind the
+      // offset that it returns.
       var ofLast = world.journal("b").currentEventsBySlices("Order", 768, 1023, noOffset());
       Offset offset = world.all("b", ofLast).get(1).offset();
       world.cluster.elapse(Duration.ofSeconds(1));

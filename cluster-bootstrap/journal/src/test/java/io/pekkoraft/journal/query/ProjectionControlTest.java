@@ -260,7 +260,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_fails_while_a_member_is_silent_although_another_node_runs_the_projection() {
+  void a_pause_fails_while_a_member_does_not_answer_although_another_node_runs_the_projection() {
     try (ApplicationCluster three =
         ApplicationTestKit.of(system -> {})
             .config("include classpath(\"pekko-raft-journal.conf\")")
@@ -402,7 +402,7 @@ class ProjectionControlTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sequence", "timestamp"})
-  void a_skip_leaves_out_the_rest_of_a_split_event(String offsets) {
+  void a_skip_leaves_out_the_remaining_parts_of_an_event_that_an_adapter_has_split(String offsets) {
     cluster.crash("b");
     cluster.configure(
         "b",

@@ -119,7 +119,7 @@ class QueryDemandTest {
   }
 
   @Test
-  void a_query_at_a_member_that_is_behind_waits_for_the_confirmed_events() {
+  void a_query_at_a_lagging_member_waits_for_the_confirmed_events() {
     cluster.isolate("a");
     store("behind", 2);
     Running<Long> stream = world.run("a", numbers("behind", QueryMode.CURRENT));

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Queries while the journal's members fail. */
+/** Tests queries that run while the journal's members fail. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class QueryFaultsTest {
@@ -60,7 +60,7 @@ class QueryFaultsTest {
   private boolean isWriting;
   private int written;
 
-  /** Stores two events at each command. Its state is the number of its events. */
+  /** An entity that stores two events for each command. Its state is the number of its events. */
   private final class Writer extends EventSourcedBehavior<String, String, Integer> {
     Writer(String id) {
       super(
@@ -95,7 +95,10 @@ class QueryFaultsTest {
     }
   }
 
-  /** Each process writes events, and resumes its query from the last offset before its restart. */
+  /**
+   * Each process writes events and runs a query. After a restart, it resumes the query from the
+   * last offset that it received.
+   */
   private Behavior<Void> process(String name) {
     return Behaviors.setup(
         context -> {
@@ -231,7 +234,9 @@ class QueryFaultsTest {
           .map(failure -> ((JournalQueryException) failure).reason())
           .containsExactly(Reason.UNAVAILABLE, Reason.EPOCH_CHANGED, Reason.UNKNOWN_OFFSET);
       assertThat(live.items()).map(EventEnvelope::event).containsExactly("1", "2");
-      assertThat(world.find("d", projection::storedOffset)).as("a lost offset").isEmpty();
+      assertThat(world.find("d", projection::storedOffset))
+          .as("the projection must not store a lost offset")
+          .isEmpty();
     }
   }
 

@@ -45,7 +45,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Projections with their offsets in the journal. The process c uses timestamps as offsets. */
+/**
+ * Tests projections that store their offsets in the journal. The process c uses timestamps as
+ * offsets.
+ */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
@@ -205,7 +208,7 @@ class RaftProjectionTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // One reaction is to return null.
+  @SuppressWarnings("NullAway") // One of the reactions returns null.
   void only_the_failed_envelope_is_retried_with_growing_delays() {
     Recorder handler = new Recorder();
     Collections.addAll(
@@ -257,7 +260,7 @@ class RaftProjectionTest {
   }
 
   @Test
-  void a_running_projection_does_not_overwrite_an_offset_that_somebody_else_has_stored() {
+  void a_running_projection_does_not_overwrite_an_offset_that_another_node_has_changed() {
     Recorder handler = new Recorder();
     var projection = projection("a", "shared", () -> handler).withSaveOffset(1, LIMIT);
     world.store("shared", "shared", "1");

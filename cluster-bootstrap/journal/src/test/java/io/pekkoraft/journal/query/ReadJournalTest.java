@@ -101,7 +101,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void the_events_of_an_id_are_read_between_inclusive_numbers() {
+  void a_query_by_id_includes_both_ends_of_its_range_of_sequence_numbers() {
     world.store("range", "", "1", "2", "3", "4", "5", "6", "7", "8");
     assertThat(events("a", journal.currentEventsByPersistenceId("range", -5, Long.MAX_VALUE)))
         .containsExactly("1", "2", "3", "4", "5", "6", "7", "8");
@@ -185,7 +185,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void a_single_event_is_loaded_with_the_time_of_its_offset() {
+  void a_single_event_can_be_loaded_and_its_timestamp_matches_its_offset() {
     world.store("Single|1", "", "", world.serialize("meta"), List.of(world.serialize("event")));
     RaftReadJournal timed = world.journal("c");
     var delivered = world.all("c", timed.eventsBySlices("Single", 0, 1023, noOffset()).take(1));

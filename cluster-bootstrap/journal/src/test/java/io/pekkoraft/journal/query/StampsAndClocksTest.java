@@ -70,7 +70,7 @@ class StampsAndClocksTest {
   }
 
   @Test
-  void the_writes_of_a_node_are_delivered_in_their_order() {
+  void the_writes_of_a_node_are_delivered_in_the_order_in_which_it_made_them() {
     cluster.machine("a").setTimeOfDayError(Duration.ofSeconds(20));
     world.ask("a", system -> JournalGroup.of(system).clients().of(FIRST).open("unused"));
 
@@ -91,7 +91,7 @@ class StampsAndClocksTest {
   }
 
   @Test
-  void a_member_whose_clock_is_a_year_ahead_does_not_move_the_time() {
+  void a_member_whose_clock_is_a_year_ahead_does_not_move_the_journals_time() {
     cluster.machine("b").setTimeOfDayError(Duration.ofDays(365));
     cluster.elapse(Duration.ofSeconds(45));
     world.store(FIRST, TAG, "today");
@@ -123,7 +123,7 @@ class StampsAndClocksTest {
   }
 
   @Test
-  void stamps_follow_the_time_of_day_after_a_quiet_time_and_after_an_outage() {
+  void event_times_follow_the_time_of_day_after_an_idle_period_and_after_an_outage() {
     cluster.elapse(Duration.ofSeconds(150));
     Offset afterQuiet = timeOfDay(Duration.ZERO);
     world.store(FIRST, TAG, "after a quiet time");

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 
-/** Commits of RocksDB that are completed while the store is in use. */
+/**
+ * Tests commits of the RocksDB store that are prepared first and completed later, while the store
+ * is still in use.
+ */
 @Tag("slow")
 class PreparedCommitTest {
   private static final byte[] PLACE = bytes("place");

@@ -117,7 +117,7 @@ class RocksStoreFileSystemIT {
   }
 
   @Test
-  void the_next_write_fails_once_a_full_disk_has_made_a_read_fail() throws Exception {
+  void after_a_read_has_failed_on_a_full_disk_the_next_write_fails_too() throws Exception {
     try (RocksStore store = RocksStore.open(mount.resolve("store"), SMALL)) {
       putAll(store, entries(100, 1));
       fill(mount.resolve("other"));
@@ -132,7 +132,7 @@ class RocksStoreFileSystemIT {
   }
 
   @Test
-  void a_purge_needs_far_less_room_than_the_store_takes() throws Exception {
+  void a_purge_needs_far_less_free_space_than_the_size_of_the_store() throws Exception {
     unmount();
     format(2400L << 20);
     var settings = new RocksStore.Settings(1 << 20, 24 << 20, Duration.ofDays(7));

@@ -31,15 +31,18 @@ import org.junit.jupiter.api.io.TempDir;
  * image.
  *
  * <p>The model sees only the flushes of our own code. It assumes that RocksDB flushes the contents
- * of a table file before it reports the file as written, and assumes nothing else of RocksDB. Any
- * other file that was not flushed is empty, and so is a directory that was not flushed. Each change
- * to the top directory since its last flush may or may not have happened.
+ * of a table file before it reports the file as written, and assumes nothing else of RocksDB. After
+ * the power loss, any other file that was not flushed is empty, and so is a directory that was not
+ * flushed. Each change to the top directory since its last flush may or may not have happened.
  */
 @Tag("slow")
 class RocksStorePowerLossTest {
   private record State(@Nullable String place, List<String> contents) {}
 
-  /** The files of each subdirectory, and the states that the store may show with them. */
+  /**
+   * A disk image: the files of each subdirectory, and the states that the store may have when it is
+   * opened on these files.
+   */
   private record Image(Map<String, Map<String, byte[]>> directories, List<State> allowed) {}
 
   @TempDir Path directory;
@@ -100,7 +103,7 @@ class RocksStorePowerLossTest {
 
   private void flush(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
-      flushedFiles.add(path); // changes no image until its directory is flushed
+      flushedFiles.add(path); // the file appears in no image until its directory is flushed
       return;
     }
     recordImages();

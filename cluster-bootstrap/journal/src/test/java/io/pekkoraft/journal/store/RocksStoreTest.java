@@ -47,7 +47,10 @@ class RocksStoreTest {
   private static final byte[] KEY = bytes("key");
   private static final byte[] PLACE = bytes("place");
 
-  /** No other values use this seed, so a marker appears nowhere else. */
+  /**
+   * Generates the markers, which are random values that the tests search for in the store's files.
+   * No other data uses this seed, so the bytes of a marker appear nowhere else.
+   */
   private final SplittableRandom random = new SplittableRandom(-1);
 
   @TempDir Path directory;
@@ -78,7 +81,8 @@ class RocksStoreTest {
   }
 
   @Test
-  void a_rollback_ends_an_error_that_rocksdb_has_kept() throws IOException {
+  void a_rollback_clears_the_error_state_that_rocksdb_keeps_after_a_failed_commit()
+      throws IOException {
     store.put(KEY, KEY);
     Files.move(directory.resolve("work"), directory.resolve("away"));
     assertThatThrownBy(() -> store.commit(PLACE)).matches(TransientIoException::isCauseOf);
@@ -178,7 +182,7 @@ class RocksStoreTest {
     assertThat(contents(store)).isEmpty();
   }
 
-  // Deleted bytes.
+  // Removal of deleted values from the files.
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -258,7 +262,7 @@ class RocksStoreTest {
     byte[] marker = putMarker("a");
     store.commit(PLACE);
     if (wasCompacted) {
-      store.purge(Stores.NO_COMMIT).toCompletableFuture().join(); // puts it into the last level
+      store.purge(Stores.NO_COMMIT).toCompletableFuture().join(); // compacts into the last level
     }
     store.delete(bytes("a"));
     // Nothing more is written, so only the age of the files can cause a compaction.
@@ -269,7 +273,7 @@ class RocksStoreTest {
     assertThat(store.get(bytes("a"))).isNull();
   }
 
-  // Other threads.
+  // Use from other threads.
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -315,7 +319,7 @@ class RocksStoreTest {
   // Errors.
 
   @Test
-  void a_directory_has_one_owner() {
+  void a_directory_cannot_be_opened_by_two_stores() {
     assertThatThrownBy(() -> RocksStore.open(directory, SMALL))
         .isInstanceOf(DirectoryInUseException.class);
   }
@@ -343,7 +347,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void a_check_finds_damage_that_nothing_has_read() throws IOException {
+  void verify_finds_damage_in_data_that_was_never_read() throws IOException {
     putAll(store, entries(2000, 2));
     store.verify().toCompletableFuture().join();
     assertThat(store.damage()).isNull();
@@ -367,7 +371,7 @@ class RocksStoreTest {
   @Test
   void damage_found_by_a_compaction_is_reported_by_a_later_write() throws IOException {
     openWithDamagedTable();
-    // RocksDB stops these writes until a compaction has run.
+    // RocksDB stalls these writes until a compaction has run.
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 1000; i++) {

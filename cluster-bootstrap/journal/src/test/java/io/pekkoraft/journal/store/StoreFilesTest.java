@@ -57,7 +57,7 @@ class StoreFilesTest {
     received.close();
   }
 
-  /** Returns the number of bytes that were sent. */
+  /** Transfers the files of one store to another, and returns the number of bytes sent. */
   private long install(long index, OrderedStore from, OrderedStore to) throws IOException {
     SnapshotFile snapshot;
     try (CapturedFiles captured = from.captureFiles()) {
@@ -119,7 +119,8 @@ class StoreFilesTest {
   }
 
   @Test
-  void rocksdb_reads_the_files_of_a_store_in_memory_but_not_the_reverse() throws IOException {
+  void a_rocksdb_store_installs_the_files_of_an_in_memory_store_but_not_the_reverse()
+      throws IOException {
     try (MemoryStore memory = MemoryStore.open(DirectoryStorage.open(root.resolve("memory")))) {
       List.of("", "a", "ab", "z").forEach(key -> memory.put(bytes(key), bytes("of " + key)));
       assertThatThrownBy(() -> install(1, source, memory))
@@ -129,7 +130,10 @@ class StoreFilesTest {
     }
   }
 
-  /** Reopening a store deletes its export, possibly before the snapshot writer has started. */
+  /**
+   * Reopening a store deletes the files that it has exported for a snapshot, possibly before the
+   * snapshot writer has started.
+   */
   @Test
   void an_export_that_is_being_deleted_does_not_become_an_empty_snapshot() throws IOException {
     try (CapturedFiles captured = source.captureFiles()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Helpers for the store tests. */
 final class Stores {
-  /** The smallest budgets, so that RocksDB flushes by itself between two commits. */
+  /** The smallest memory budgets, so that RocksDB flushes by itself between two commits. */
   static final RocksStore.Settings SMALL =
       new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofDays(7));
 

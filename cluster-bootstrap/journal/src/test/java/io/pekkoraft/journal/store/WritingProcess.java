@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A process that writes, commits, purges and restores until it is killed. The writes of a round
- * depend only on its number, so a test can compute what each commit holds.
+ * A process that writes, commits, purges and restores until it is killed. It works in numbered
+ * rounds. The writes of a round depend only on the round's number, so a test can compute what each
+ * commit holds.
  */
 final class WritingProcess {
   private static final String[] STEPS = {"writing", "committing", "restoring", "committing"};
@@ -47,7 +48,7 @@ final class WritingProcess {
     this.unpacked = unpacked;
   }
 
-  /** Starts the process, and kills it soon after it has begun some step. */
+  /** Starts the process, and kills it soon after it has begun to write, commit or restore. */
   void runAndKill(Fault fault) throws Exception {
     Program program =
         Program.java(WritingProcess.class, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m")

@@ -25,7 +25,7 @@ class SurveyTest {
   }
 
   @Test
-  void the_reason_for_having_no_leader_is_not_taken_from_a_removed_node() {
+  void the_reason_why_there_is_no_leader_is_not_taken_from_a_removed_node() {
     Survey survey =
         new Survey(
             List.of(

@@ -119,7 +119,7 @@ class SeveralGroupsTest {
   }
 
   @Test
-  void health_fails_for_a_node_that_cannot_work_and_prints_each_problem_once() {
+  void health_fails_if_a_node_cannot_run_entities_and_prints_each_problem_once() {
     Health group =
         new Health(
             new HealthVerdict(HealthVerdict.Level.DEGRADED, "Slow", "a leads."),
@@ -138,7 +138,7 @@ class SeveralGroupsTest {
   }
 
   @Test
-  void a_node_that_cannot_work_leaves_the_groups_writable_in_the_json() {
+  void the_json_reports_the_groups_as_writable_although_a_node_cannot_run_entities() {
     var group =
         new Health(new HealthVerdict(HealthVerdict.Level.HEALTHY, "Healthy", ""), List.of());
     var node = new NodesHealth.Row("d", "d:1", NodesHealth.State.CANNOT_WORK, "it has no lease");

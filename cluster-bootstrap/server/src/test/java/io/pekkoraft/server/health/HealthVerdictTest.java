@@ -113,7 +113,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void the_leader_alone_can_tell_that_all_members_answer() {
+  void the_report_of_the_leader_is_enough_to_show_that_all_members_answer() {
     assertVerdict(
         Level.HEALTHY, "Healthy. a leads. All 3 voters answer.", ABC, leader("a", 1, "bc"));
   }

@@ -67,14 +67,14 @@ class NodesRuleTest {
   }
 
   @Test
-  void a_node_that_is_cut_off_puts_no_blame_on_the_others() {
+  void only_the_node_that_is_cut_off_is_named_and_not_the_nodes_that_it_cannot_reach() {
     works(A, A, unreachable(B));
     lacksLease(B, unreachable(A), B);
     assertThat(headline()).isEqualTo("Entities cannot work on b");
   }
 
   @Test
-  void an_older_node_and_a_node_without_the_library_are_no_failure() {
+  void an_older_node_or_a_node_without_the_library_does_not_fail_the_check() {
     works(A, A, B, D);
     answers.put(B.address(), new RemoteAnswer.Groups(List.of(), ""));
     assertThat(headline()).isEmpty();

@@ -86,7 +86,7 @@ class AccessTest {
   }
 
   /**
-   * @param status 200 stands for any success
+   * @param status the expected HTTP status, where 200 stands for any success
    */
   private void assertStatus(
       InetAddress from,

@@ -31,7 +31,7 @@ class ConnectionSlotsTest {
     table.get(1).beginLong(WATCH);
     Slot newcomer = open(8);
     assertThat(newcomer.isServed()).isFalse();
-    assertThat(newcomer.replaceIdle()).as("none has been idle long enough").isFalse();
+    assertThat(newcomer.replaceIdle()).as("no connection has been idle long enough").isFalse();
 
     nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
     table.get(2).wrote();
@@ -55,7 +55,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void a_place_that_becomes_free_is_taken_without_closing_a_connection() {
+  void a_connection_beyond_the_limit_is_served_as_soon_as_another_one_closes() {
     Slot newcomer = open(8);
     table.get(0).closed();
     assertThat(used).hasValue(7);
@@ -64,7 +64,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void a_busy_connection_beyond_the_limit_gets_the_next_free_place() {
+  void a_busy_connection_beyond_the_limit_is_served_before_a_newer_one() {
     open(8).requested();
     table.get(0).closed();
     assertThat(open(9).isServed()).isFalse();

@@ -24,8 +24,8 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Runs curl command lines directly against {@link HttpApi}, without a socket. By default they
- * appear to come from loopback.
+ * Runs curl command lines directly against {@link HttpApi}, without a socket. By default the
+ * requests appear to come from the loopback address.
  */
 final class Curl {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");

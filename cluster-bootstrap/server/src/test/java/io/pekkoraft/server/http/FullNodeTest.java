@@ -63,7 +63,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the responses of a node whose store or buffers are full. Each is limited to 4 MiB here. */
+/**
+ * Tests the responses of a node whose store or buffers are full. In these tests, the store and the
+ * buffers are each limited to 4 MiB.
+ */
 @Timeout(120)
 @Tag("slow")
 class FullNodeTest {
@@ -109,7 +112,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_full_store_refuses_growth_and_nothing_else() {
+  void a_full_store_refuses_only_the_writes_that_would_make_it_grow() {
     ask("PUT /kv/old", "value");
     ask("POST /counters/old?add=1", "");
     ask("POST /locks/job?owner=ann&ttl=10m", "");
@@ -157,7 +160,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_node_that_cannot_catch_up_refuses_growth_and_lets_deletions_through() {
+  void a_node_that_cannot_catch_up_refuses_new_data_but_accepts_deletions() {
     ServerState leader = new ServerState();
     node.leaderAhead = leader;
     node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1));
@@ -179,7 +182,7 @@ class FullNodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a lagging node", "a full store", "a full table of keys"})
-  void the_writes_of_other_clients_do_not_hold_up_a_renewal(String obstacle) {
+  void the_writes_of_other_clients_do_not_hold_up_the_renewal_of_a_lock(String obstacle) {
     String renewal = "POST /locks/job?owner=ann&ttl=10m";
     String granted = ask(renewal, "");
     switch (obstacle) {
@@ -273,7 +276,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_stalled_upload_is_dropped_when_its_room_is_needed() {
+  void a_stalled_upload_is_dropped_when_its_buffer_memory_is_needed() {
     Source<ByteString, ?> stalled =
         Source.single(ByteString.fromString(LARGE.repeat(5))).concat(Source.never());
     var unused =
@@ -281,7 +284,7 @@ class FullNodeTest {
             request("PUT /kv/slow")
                 .withEntity(
                     HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 1 << 20, stalled)));
-    // The room is reserved block by block.
+    // The node reserves buffer memory block by block, as it reads the body.
     await(() -> usage(Resource.BUFFERS).used() >= 5L * Bodies.COPIES * LARGE.length());
     assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("503");
 
@@ -338,7 +341,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_full_table_of_idempotency_keys_keeps_room_for_deletions_and_releases() {
+  void a_full_table_of_idempotency_keys_keeps_room_for_deletions_and_lock_releases() {
     String deleteLine = "{\"key\":\"a\",\"delete\":true}\n";
     Map<String, String> deletions =
         Map.of(
@@ -543,7 +546,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_chunked_upload_succeeds_even_if_it_takes_the_whole_budget() throws IOException {
+  void a_chunked_upload_succeeds_even_if_it_takes_the_whole_memory_budget() throws IOException {
     String line = "{\"key\":\"k\",\"value\":\"" + "x".repeat(500_000) + "\"}\n";
     String request =
         "POST /kv HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
@@ -559,7 +562,7 @@ class FullNodeTest {
   }
 
   @Test
-  void incomplete_headers_and_chunks_count_against_the_budget() throws IOException {
+  void incomplete_headers_and_chunks_count_against_the_memory_budget() throws IOException {
     InetSocketAddress address = listen();
     String head = "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     String headers = ("X: " + "x".repeat(8000) + "\r\n").repeat(30);

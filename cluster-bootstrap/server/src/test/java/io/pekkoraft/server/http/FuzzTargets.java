@@ -44,8 +44,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsers that an HTTP client reaches, as targets for {@link ParserFuzzTest} and for Jazzer
- * ({@code bin/fuzz}). A target throws if its parser does anything but accept or refuse the input.
+ * Fuzz targets for the parsers that handle input from HTTP clients. {@link ParserFuzzTest} and
+ * Jazzer ({@code bin/fuzz}) run them. A target throws if its parser does anything but accept or
+ * refuse the input.
  */
 public final class FuzzTargets {
   private FuzzTargets() {}
@@ -189,7 +190,7 @@ public final class FuzzTargets {
             "POST /skip?index=17&hash=fffe",
             "GET http://here/backup?consistency=local");
 
-    /** Only a queued lock request reaches this timeout. */
+    /** The request timeout. Only a request that waits for a lock takes this long. */
     private static final Duration TIMEOUT = Duration.ofMillis(200);
 
     private static final int REQUESTS_PER_NODE = 500;

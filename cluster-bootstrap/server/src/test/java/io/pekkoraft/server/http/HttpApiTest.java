@@ -110,7 +110,7 @@ class HttpApiTest {
   }
 
   @Test
-  void many_writes_with_the_same_idempotency_key_are_written_once() {
+  void a_batch_that_is_repeated_with_the_same_idempotency_key_is_written_once() {
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < 20; i++) {
       lines.append("{\"key\":\"k%d\",\"value\":\"%s\"}\n".formatted(i, "v".repeat(300)));

@@ -181,7 +181,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_node_that_stops_says_when_to_retry() {
+  void a_stopping_node_tells_the_client_when_to_retry() {
     assertThat(Problem.stopping().getHeader("Retry-After")).isPresent();
   }
 
@@ -225,7 +225,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_batch_with_the_key_of_another_request_writes_nothing() {
+  void a_batch_with_the_idempotency_key_of_another_request_writes_nothing() {
     curl.type("curl -H 'Idempotency-Key: k' -X PUT -d v /kv/first");
     curl.type(batch("a", "b") + "  # 409 ");
     assertThat(node.store.view().entries()).containsOnlyKeys("first");

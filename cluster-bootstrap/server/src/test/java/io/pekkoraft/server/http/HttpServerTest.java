@@ -240,7 +240,7 @@ class HttpServerTest {
   }
 
   @Test
-  void head_is_answered_as_get_without_a_body() throws IOException {
+  void a_head_request_is_answered_like_a_get_request_but_without_a_body() throws IOException {
     ask("PUT /kv/k", "value");
     for (String path :
         List.of("/kv/k", "/kv-local/k", "/kv-local", "/status", "/ready", "/alive")) {
@@ -362,7 +362,10 @@ class HttpServerTest {
     return new String(client.getInputStream().readNBytes(12), UTF_8);
   }
 
-  /** Repeats a request, but not for so long that idle connections would time out meanwhile. */
+  /**
+   * Repeats a request until its answer begins with {@code start}. It gives up before idle
+   * connections would time out.
+   */
   private String awaitAnswer(String line, String start) {
     return Waiting.await(line)
         .atMost(Duration.ofSeconds(30))
@@ -399,7 +402,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_load_retries_at_another_node_after_a_request_timeout() throws Exception {
+  void the_loader_retries_at_another_node_after_a_request_timeout() throws Exception {
     NodeClient tooBusy = new NodeClient("127.0.0.1:" + serve(system, Duration.ofNanos(1)));
     assertThat(tooBusy.put("k", new byte[1]).join().statusCode()).isEqualTo(408);
     Loader loader = new Loader(List.of(tooBusy, new NodeClient("127.0.0.1:" + port)), 1);
@@ -409,7 +412,8 @@ class HttpServerTest {
   }
 
   @Test
-  void a_load_spreads_its_writes_over_the_nodes_and_avoids_a_node_that_refuses() throws Exception {
+  void the_loader_spreads_its_writes_over_the_nodes_and_avoids_a_node_that_refuses()
+      throws Exception {
     OneNode other = new OneNode();
     int otherPort = serve(other, system, Duration.ofSeconds(30));
     Loader loader =
@@ -428,7 +432,7 @@ class HttpServerTest {
 
   /** The values are so large that each needs its own command. The second command is refused. */
   @Test
-  void a_load_retries_only_the_unwritten_keys() throws Exception {
+  void the_loader_retries_only_the_unwritten_keys() throws Exception {
     Outcome refused = new Outcome.Overloaded(Duration.ofMillis(50));
     node.refusals.addAll(List.of(Optional.empty(), Optional.of(refused)));
     Loader loader = new Loader(List.of(new NodeClient("127.0.0.1:" + port)), 16);

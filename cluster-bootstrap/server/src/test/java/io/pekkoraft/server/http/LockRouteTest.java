@@ -41,8 +41,8 @@ class LockRouteTest {
   }
 
   /**
-   * The node must not propose a command that leaves the queue. Such a command could arrive late and
-   * revoke a later grant to the same owner.
+   * When a waiting request times out, the node must not propose a command to remove it from the
+   * lock's queue. Such a command could arrive late and revoke a later grant to the same owner.
    */
   @Test
   void a_queued_request_expires_without_a_further_command() {
@@ -52,7 +52,7 @@ class LockRouteTest {
     curl.type("curl /locks/l  # \"waiting\":1");
     node.elapse(Duration.ofMillis(1));
     assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Held\"", "ann");
-    assertThat(node.index).as("two requests and the passing of time").isEqualTo(3);
+    assertThat(node.index).as("the log has only the two requests and one timer entry").isEqualTo(3);
     curl.type("curl /locks/l  # \"waiting\":0");
   }
 
@@ -99,7 +99,10 @@ class LockRouteTest {
     assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Indeterminate\"");
   }
 
-  /** The client counts the time to live from its retry, so the retry has to renew the lock. */
+  /**
+   * The client measures the lock's time to live from the moment of its retry, so the retry has to
+   * renew the lock.
+   */
   @Test
   void a_retry_with_the_same_idempotency_key_gets_the_same_token_and_renews_the_lock() {
     String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=ann&ttl=60s'";

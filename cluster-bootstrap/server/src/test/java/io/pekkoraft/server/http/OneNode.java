@@ -63,8 +63,8 @@ final class OneNode implements ServedNode, RaftGroup {
   final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
 
   /**
-   * If set, simulates lag: commands are applied to this leader's state at once, and to the local
-   * state only before a linearizable read.
+   * If set, simulates lag: this field is the leader's state, to which commands are applied at once.
+   * They are applied to the local state only before a linearizable read.
    */
   volatile @Nullable ServerState leaderAhead;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Gives each of the {@link FuzzTargets} seeded mutations of its samples. */
+/** Runs each of the {@link FuzzTargets} on random mutations of its samples, with a fixed seed. */
 @Tag("slow")
 class ParserFuzzTest {
   private static final List<String> WORDS =
@@ -89,7 +89,9 @@ class ParserFuzzTest {
     assertThat(failures).isEmpty();
   }
 
-  /** Replaces a few bytes by nothing, a random byte, a word, or another part of the input. */
+  /**
+   * Deletes a few bytes, or replaces them with a random byte, a word, or another part of the input.
+   */
   private static byte[] mutated(byte[] input, SplittableRandom random) {
     int from = random.nextInt(input.length + 1);
     int to = Math.min(input.length, from + random.nextInt(4));

@@ -94,8 +94,8 @@ class ToolsOverHttpsTest {
   }
 
   /**
-   * Returns a protection that presents the named certificate, and accepts the token or the worker's
-   * certificate.
+   * Returns an {@link HttpProtection} with which the server presents the named certificate, and
+   * accepts the token or the client certificate {@code worker.crt}.
    */
   private static HttpProtection protection(String certificate) {
     return HttpProtection.of(

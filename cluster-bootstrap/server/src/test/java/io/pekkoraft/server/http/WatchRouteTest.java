@@ -101,7 +101,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_busy_map_does_not_end_the_watch_of_a_quiet_one() {
+  void a_busy_map_does_not_end_the_watch_of_a_quiet_map() {
     HttpResponse watch = watch("");
     Change change = new Change(Change.Kind.ADD, "busy/a", new byte[0], 1, 0, false);
     byte[] add = Layout.command(new Command.Update(List.of(), List.of(change)));

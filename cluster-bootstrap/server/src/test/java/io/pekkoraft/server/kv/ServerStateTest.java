@@ -120,7 +120,7 @@ class ServerStateTest {
 
   @Test
   @Timeout(60)
-  void a_restore_aborts_a_snapshot_in_progress_before_it_reads() throws Exception {
+  void a_restore_aborts_a_snapshot_in_progress_before_it_reads_the_new_state() throws Exception {
     ServerState state = new ServerState();
     List<WeakReference<byte[]>> old = fill(state);
     byte[] received = snapshot(state);
@@ -132,7 +132,7 @@ class ServerStateTest {
           @Override
           public void write(int one) {
             writes.countDown();
-            Waiting.await("the restore has ended or waits")
+            Waiting.await("the restore has ended or is waiting for this thread")
                 .until(() -> restored.get() || waitsForThisThread(restorer));
           }
         };

@@ -31,7 +31,7 @@ class MemoryBudgetTest {
     first.close();
     first.close();
     assertThat(budget.used()).isEqualTo(4 * MIB);
-    assertThat(first.resize(MIB)).as("a closed lease").isFalse();
+    assertThat(first.resize(MIB)).as("a closed lease cannot be resized").isFalse();
     assertThat(aborted).isEmpty();
   }
 
@@ -43,7 +43,9 @@ class MemoryBudgetTest {
 
   @Test
   void only_slow_readers_are_dropped_and_only_as_many_as_necessary() {
-    assertThat(budget.lease().resize(2 * MIB)).as("waits for the group").isTrue();
+    assertThat(budget.lease().resize(2 * MIB))
+        .as("a request that waits for the group and so is never dropped")
+        .isTrue();
     MemoryBudget.Lease quick = sending("quick", 2 * MIB);
     MemoryBudget.Lease trickling = sending("trickling", 3 * MIB);
     sending("stalled", 3 * MIB);
@@ -60,7 +62,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void an_answer_that_nobody_fetches_gives_its_memory_back() {
+  void the_memory_of_an_answer_is_freed_if_the_client_never_fetches_it() {
     sending("abandoned", MIB);
     nanos += Duration.ofMinutes(2).toNanos();
     assertThat(budget.used()).isZero();

@@ -105,7 +105,8 @@ class SecretFilesTest {
   }
 
   @Test
-  void a_token_is_read_or_refused_without_being_quoted() throws IOException {
+  void a_valid_token_is_read_and_an_invalid_one_is_refused_without_being_printed()
+      throws IOException {
     assertThat(TokenFile.read(file("token", "\ufeff sesame\r\n\r\n"))).isEqualTo("sesame");
     for (String text : List.of("sesame\n# rotated in May", "Bearer sesame", "sesame\u00a0x", "")) {
       assertThatThrownBy(() -> TokenFile.read(file("token", text)))
