@@ -303,9 +303,7 @@ class SlipsTest {
         && cluster.now().compareTo(end) < 0) {
       cluster.elapse(Duration.ofMillis(500));
     }
-    cluster.elapse(
-        Duration.ofSeconds(
-            2)); // If a member had started anyway, it would reach the others in this time.
+    cluster.elapse(Duration.ofSeconds(2)); // lets a wrongly started member reach the others
     assertThat(health(id).ready()).isFalse();
     assertThat(health(id).reason()).contains("is still running on", "empty data directory");
   }
