@@ -76,7 +76,7 @@ public final class Machine {
     return world;
   }
 
-  /** Returns the address of its actor system: {@code pekko://system@name:2551}. */
+  /** Returns the address of the machine's actor system: {@code pekko://system@name:2551}. */
   public Address address() {
     return address;
   }
@@ -149,8 +149,8 @@ public final class Machine {
   }
 
   /**
-   * Sets the error of the machine's time of day. A positive value puts it ahead. Timeouts do not
-   * depend on the time of day.
+   * Sets the error of the machine's time of day. A positive value puts the time of day ahead.
+   * Timeouts do not depend on the time of day.
    */
   public void setTimeOfDayError(Duration error) {
     timeOfDayErrorMicros = error.toNanos() / 1000;
@@ -259,8 +259,8 @@ public final class Machine {
    * Blocks the threads of some dispatchers, to simulate a hanging disk or state machine. Each call
    * replaces the previous selection.
    *
-   * @param which selects dispatchers by name. Only dispatchers that may wait for the disk can be
-   *     selected
+   * @param which selects dispatchers by name. The selection is limited to dispatchers whose tasks
+   *     can block on the disk
    */
   public void hang(Predicate<String> which) {
     hangAny(dispatcher -> isDiskThread(dispatcher) && which.test(dispatcher));
@@ -306,8 +306,8 @@ public final class Machine {
   }
 
   /**
-   * Kills the process, like {@code kill -9}. The operating system still writes the data that it was
-   * given.
+   * Kills the process, like {@code kill -9}. The operating system still writes the unflushed data
+   * to the disk.
    */
   public void kill() {
     closeConnections();

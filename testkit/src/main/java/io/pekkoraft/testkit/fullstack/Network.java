@@ -40,7 +40,7 @@ public final class Network {
   private static final long LEAST_NANOS = 100_000;
   private static final long MOST_NANOS = 500_000;
 
-  private static final String UNKNOWN = "a message to a machine that there is not: ";
+  private static final String UNKNOWN = "a message to a machine that there is no record of: ";
 
   private final VirtualWorld world;
   private final VirtualTime time;
@@ -199,7 +199,10 @@ public final class Network {
     fly(flight, false);
   }
 
-  /** Returns the held messages for an order, in which they arrive at once, even across a cut. */
+  /**
+   * Returns the held messages in the form that {@link OrderDelivery} needs to choose their order. A
+   * message that it delivers arrives without delay, even if the link is cut.
+   */
   List<OrderDelivery.Message> inOrder() {
     return held.stream()
         .map(
@@ -259,13 +262,16 @@ public final class Network {
     listeners.add(listener);
   }
 
-  /** Replaces each message on its arrival, for example with what an older release would send. */
+  /**
+   * Replaces each message on its arrival, for example with the message that an older release would
+   * send.
+   */
   @InternalApi
   public void rewrite(BiFunction<Flight, Object, Object> replacement) {
     rewriting = replacement;
   }
 
-  /** Registers a listener that sees each arriving flight and its deserialized message. */
+  /** Registers a listener that sees each arriving {@link Flight} and its deserialized message. */
   void onArrival(BiConsumer<Flight, Object> listener) {
     arrivals.add(listener);
   }
@@ -323,8 +329,9 @@ public final class Network {
   }
 
   /**
-   * Sends a message with which the TCP transport looks up a peer's address. A cut drops such a
-   * message, but other faults, holds and listeners do not apply to it.
+   * Sends a message that the TCP transport uses to look up a peer's address. The message is dropped
+   * if the link is cut. Other faults do not affect it, it is never held, and listeners do not see
+   * it.
    */
   private void sendLookup(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {
@@ -349,7 +356,7 @@ public final class Network {
     Parcel parcel = flight.parcel();
     int bytes = parcel.bytes().length;
     if (bytes > SMALLEST_FRAME && bytes > mostBytes(from, flight)) {
-      world.problem("larger than a frame: " + bytes + " bytes, " + flight.message());
+      world.problem("a message is larger than a frame: " + bytes + " bytes, " + flight.message());
       return;
     }
     mix(flight);
@@ -375,7 +382,8 @@ public final class Network {
     trace.mix(time.nowNanos());
     trace.mix(flight.from().name() + ">" + flight.to().name() + flight.message().getClass());
     if (flight.message() instanceof Envelope) {
-      // Other messages may contain names that Pekko generates independently of the seed.
+      // Only envelopes are hashed by content, because other messages may contain names that Pekko
+      // generates independently of the seed.
       trace.mix(flight.parcel().bytes());
     }
   }

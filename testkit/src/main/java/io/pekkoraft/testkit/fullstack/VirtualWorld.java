@@ -116,7 +116,10 @@ public final class VirtualWorld {
     return !problems.isEmpty();
   }
 
-  /** Adds a machine whose actor system will have the same name. No process runs on it yet. */
+  /**
+   * Adds a machine whose actor system will be named after the machine. No process runs on the
+   * machine yet.
+   */
   public Machine add(String name) {
     return add(name, name);
   }
@@ -247,8 +250,9 @@ public final class VirtualWorld {
   }
 
   /**
-   * Starts to record a picture. Recording does not change the run. Singleton instances that started
-   * earlier are not shown. If you call this method again, only the newest picture keeps recording.
+   * Starts to record a {@link Picture}, which is a diagram of the run. Recording does not change
+   * the run. Singleton instances that started earlier are not shown. If you call this method again,
+   * only the newest picture keeps recording.
    */
   public Picture picture() {
     WorldRecorder recorder = new WorldRecorder(this, Picture.MAX_STEPS);
@@ -346,7 +350,10 @@ public final class VirtualWorld {
     return new AssertionError(message(what));
   }
 
-  /** Returns the message of a failure. It has the events unless a JUnit extension reports them. */
+  /**
+   * Returns the message of a failure. The message lists the preceding events, unless a JUnit
+   * extension reports them separately.
+   */
   private String message(String what) {
     return story.isReportedSeparately() ? summary(what) : report(what);
   }

@@ -6,8 +6,9 @@ import java.util.List;
 
 /**
  * Maps the clocks of several members to one timeline. If two members exchanged messages in both
- * directions, the fastest message in each direction is assumed to have had the same latency.
- * Otherwise their wall clocks are used, corrected so that no message arrives before it was sent.
+ * directions, their clocks are aligned by assuming that the lowest latency was the same in both
+ * directions. Otherwise their wall clocks are used, with a correction that keeps any message from
+ * arriving before it was sent.
  */
 final class CommonClock {
   private static final long NONE = Long.MAX_VALUE;
@@ -35,13 +36,16 @@ final class CommonClock {
     boolean[] known = new boolean[lanes];
     for (int lane = 0; lane < lanes; lane++) {
       if (!known[lane]) {
-        known[lane] = true; // becomes the reference for the members connected to it
+        known[lane] = true; // connected members are aligned to this member's clock
         fitOthers(lane, known, fastest);
       }
     }
   }
 
-  /** Aligns the clocks of all members that are directly or indirectly connected to this one. */
+  /**
+   * Aligns the clocks of all members that exchanged messages with this one, directly or through
+   * other members.
+   */
   private void fitOthers(int one, boolean[] known, long[][] fastest) {
     for (int other = 0; other < known.length; other++) {
       if (!known[other] && fit(one, other, fastest[one][other], fastest[other][one])) {

@@ -7,13 +7,19 @@ import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.testkit.picture.Recording;
 import org.jspecify.annotations.Nullable;
 
-/** One line of a member's flight record, as an event on the common timeline. */
+/**
+ * One line of a member's flight record, which lists the member's latest messages and decisions. The
+ * events of all members are merged into one timeline.
+ */
 final class Event {
   final int lane;
   final NodeId member;
   final Line line;
 
-  /** For a received message, the matching send event, or null if no record contains it. */
+  /**
+   * For a received message, the event in which it was sent. It is null if no flight record contains
+   * that event.
+   */
   @Nullable Event sent;
 
   /** For a sent message, whether a record shows its arrival. */

@@ -23,19 +23,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the flight records of several members into one sequence. The sequence keeps each member's
- * own order, and no message arrives before it was sent. Clocks only provide the timing.
+ * Merges the {@link FlightRecord}s of several members into one sequence of events, for a diagram.
+ * The sequence keeps the order of each member's own events, and puts the arrival of a message after
+ * its sending. Within these limits, the members' clocks decide the order.
  */
 public final class Incident {
   private static final int MOST_STEPS = 20_000;
 
-  /** Events on the same member within this time after a step belong to that step. */
+  /** A step of the diagram includes the events that follow on the same member within this time. */
   private static final long STEP_NANOS = 1_000_000;
 
   /** A message that has not arrived within this time counts as lost. */
   private static final long LOST_AFTER_NANOS = 1_000_000_000;
 
-  /** The fields of a member's state. The page's scripts depend on these names. */
+  /** The fields of a member's state. The scripts of the HTML diagram depend on these names. */
   private static final List<String> FIELDS = List.of("process", "role", "term", "leader", "commit");
 
   private static final int ROLE = 1;
@@ -109,7 +110,7 @@ public final class Incident {
     for (FlightRecord record : records) {
       if (!record.group().equals(records.get(0).group())) {
         throw new IllegalArgumentException(
-            record.group() + " and " + records.get(0).group() + " are two groups");
+            record.group() + " and " + records.get(0).group() + " are different groups");
       }
       newest.merge(
           record.member(),
@@ -124,7 +125,7 @@ public final class Incident {
         .draw();
   }
 
-  /** Matches each received message with the oldest unmatched send of an equal message. */
+  /** Pairs each received message with the oldest sent message that is equal and not yet paired. */
   private static void pair(List<Event> all) {
     Map<MessageKey, Deque<Event>> sent = new HashMap<>();
     for (Event event : all) {
@@ -180,8 +181,8 @@ public final class Incident {
 
   /**
    * Removes and returns the earliest event that is ready. The arrival of a message is ready only
-   * after its sending has been placed. If no event is ready, the records are inconsistent, and the
-   * earliest event is taken anyway.
+   * after its send event has been added to the sequence. If no event is ready, the records are
+   * inconsistent, and the earliest event is taken anyway.
    */
   private @Nullable Event next(List<Deque<Event>> left) {
     Comparator<Event> earliest = Comparator.comparingLong(clock::nanos);
@@ -261,6 +262,7 @@ public final class Incident {
 
   /**
    * Returns whether the receiver's record covers the time in which the message should have arrived.
+   * If it does, a message that is missing from the record was lost.
    */
   private boolean isKnownLost(Event event, Message message) {
     int to = members.indexOf(message.peer());
@@ -274,7 +276,7 @@ public final class Incident {
         && clock.nanos(there.get(there.size() - 1)) - sentNanos > LOST_AFTER_NANOS;
   }
 
-  /** Returns the time at which a record's coverage of this kind of message begins. */
+  /** Returns the time from which a record is complete for this kind of message. */
   private long begins(List<Event> lane, String kind) {
     return lane.stream()
         .filter(event -> event.line instanceof Message one && one.kind().equals(kind))

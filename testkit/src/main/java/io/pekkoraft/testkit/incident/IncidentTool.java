@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * Draws an incident for {@code bin/raft incident}. The first argument is the output file, and the
- * others are the members' flight records.
+ * Implements {@code bin/raft incident}, which draws a diagram of the members' latest messages and
+ * decisions. The first argument is the output file, and the others are the members' flight records.
  */
 public final class IncidentTool implements ToolProvider {
 

@@ -1,6 +1,6 @@
 /**
  * Merges and checks the {@link io.pekkoraft.observe.FlightRecord}s of real members, and draws them
- * as a picture. Start with {@link io.pekkoraft.testkit.incident.Incident}.
+ * as an HTML diagram. Start with {@link io.pekkoraft.testkit.incident.Incident}.
  */
 @InternalApi
 @NullMarked

@@ -21,16 +21,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the membership changes and leadership transfers that a leader's autopilot starts on its
- * own (invariant I36). This class keeps its own record of the members that answer each leader.
+ * Checks the membership changes and leadership transfers that a leader's autopilot starts without
+ * an operator (invariant I36). The checks do not trust the leader's view: they track independently
+ * which members answer it.
  */
 public final class AutopilotChecks {
-  /** The factor by which drift and late heartbeats may distort a leader's time measurements. */
+  /**
+   * The factor by which clock drift and late heartbeats may distort a leader's time measurements.
+   */
   private static final int TOLERANCE = 2;
 
   private static final int MOST_DOUBLINGS = 6;
 
-  /** The number of transfers from a leader to a member, and the time of the latest. */
+  /** How often a leader has transferred the leadership to one member, and when it last did so. */
   private record HandedOver(int times, long atNanos) {}
 
   /** A point in time, given as a term and the time since that term's leader was elected. */
@@ -47,8 +50,8 @@ public final class AutopilotChecks {
   private final Map<Boot, Long> startedNanos = new HashMap<>();
 
   /**
-   * For each link, when the sender's process started. Only processes that the receiver has heard
-   * from count.
+   * For each link, the start time of the sender's newest process that has reached the receiver with
+   * a message.
    */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
@@ -81,7 +84,10 @@ public final class AutopilotChecks {
     }
   }
 
-  /** Checks a transfer at once. A membership change is checked when the leader appends it. */
+  /**
+   * Handles a decision of the autopilot. A leadership transfer is checked at once, and a membership
+   * change is checked later, when the leader appends it.
+   */
   void decided(SimulatedMember leader, Decision decision) {
     simulation.note(leader, "autopilot: " + decision.reason());
     if (decision instanceof Change change) {
@@ -179,7 +185,10 @@ public final class AutopilotChecks {
     return faultOfVoters(leader, before, wanted);
   }
 
-  /** Returns why a change of only the number of voters is wrong, or null if it is justified. */
+  /**
+   * Checks a change that keeps the members but alters the number of voters. Returns why the change
+   * is wrong, or null if it is justified.
+   */
   private @Nullable String faultOfResizing(
       SimulatedMember leader, Configuration before, Configuration wanted, long sameCountNanos) {
     AutopilotSettings settings = leader.settings().autopilot();
@@ -229,8 +238,9 @@ public final class AutopilotChecks {
   // --- leaders
 
   /**
-   * Returns why a transfer is wrong, or null if it is justified. Each recent transfer to the same
-   * member doubles the required wait.
+   * Returns why a leadership transfer is wrong, or null if it is justified. The new leader must
+   * have been reachable for some time, and each recent transfer to the same member doubles that
+   * time.
    */
   private @Nullable String faultOf(SimulatedMember leader, NodeId to) {
     AutopilotSettings settings = leader.settings().autopilot();

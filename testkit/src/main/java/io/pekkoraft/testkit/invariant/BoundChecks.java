@@ -20,13 +20,16 @@ import java.util.Deque;
  */
 final class BoundChecks {
 
-  /** The last indexes of the unacknowledged appends from a leader to one follower. */
+  /**
+   * The appends that a leader has sent to one follower and that are not yet acknowledged. Each
+   * append is represented by its last index.
+   */
   private static final class Window {
     private final Deque<Long> ends = new ArrayDeque<>();
     private long term;
     private long acknowledged;
 
-    /** The highest acknowledged index that the leader has accepted and processed. */
+    /** The highest index in the acknowledgements that the leader has accepted and processed. */
     private long known;
 
     int sent(AppendEntries append) {
@@ -48,8 +51,9 @@ final class BoundChecks {
     }
 
     /**
-     * Returns the number of unacknowledged appends. Even an append that was just sent may not
-     * count: a probe to a restarted follower can repeat entries that were acknowledged earlier.
+     * Returns the number of unacknowledged appends. An append that was just sent can already count
+     * as acknowledged, because a probe to a restarted follower can repeat entries that the follower
+     * acknowledged earlier.
      */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
@@ -150,7 +154,7 @@ final class BoundChecks {
       int inFlight = window.sent(append);
       invariants.check(
           append.slice().previous().index() >= window.known
-              || simulation.network().copies().isAny(), // leaders ignore a member that runs twice
+              || simulation.network().copies().isAny(), // leaders ignore duplicate processes
           "conduct: what a follower has acknowledged is not sent again",
           node,
           () -> append.slice() + " to " + to.id() + ", which has " + window.known);
@@ -173,7 +177,9 @@ final class BoundChecks {
     }
   }
 
-  /** An append with a single entry may exceed the limits. */
+  /**
+   * Returns whether an append keeps to the size limits. An append with a single entry is exempt.
+   */
   private static boolean isSmall(AppendEntries append, NodeSettings settings) {
     int entries = append.slice().entries().size();
     if (entries <= 1) {

@@ -3,17 +3,20 @@ package io.pekkoraft.testkit.invariant;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.Simulator;
 
-/** Makes simulators whose runs are checked against all {@link Invariants}. */
+/** Creates simulators whose runs are checked against all {@link Invariants}. */
 public final class CheckedSimulator {
   private CheckedSimulator() {}
 
-  /** A group without witnesses or other machines; see {@link Simulator#Simulator}. */
+  /**
+   * Simulates a group without witnesses, and with no additional machines; see {@link
+   * Simulator#Simulator}.
+   */
   public static Simulator of(
       int size, NodeSettings settings, double drift, long seed, String replay) {
     return of(size, 0, settings, drift, seed, replay);
   }
 
-  /** A group without witnesses; see {@link Simulator#Simulator}. */
+  /** Simulates a group without witnesses; see {@link Simulator#Simulator}. */
   public static Simulator of(
       int size, int others, NodeSettings settings, double drift, long seed, String replay) {
     return of(size, 0, others, settings, drift, seed, replay);

@@ -44,7 +44,7 @@ public final class ClientChecks {
     unanswered++;
   }
 
-  /** An entry is committed for the first time. */
+  /** Called when the first member commits an entry. */
   public void committed(LogEntry entry) {
     boolean timed =
         entry.kind() == LogEntry.Kind.SESSION && SessionRequest.isTimed(entry.payload());
@@ -54,14 +54,14 @@ public final class ClientChecks {
     long id = ByteBuffer.wrap(entry.payload()).getLong(timed ? 1 : 0);
     Operation operation = operations.get(id);
     if (operation == null && id >= HashedState.FIRST_FOR_TIMERS) {
-      return; // the test clients that start timers check their own commands
+      return; // this command is from a test client for timers, which checks it itself
     }
     safety.committed(id, entry.index());
     long known = answeredBefore.getOrDefault(id, 0L);
     if (entry.index() <= known) {
       throw invariants.violation(
           "I21 what is asked after an answer comes after it",
-          operation + " " + entry + ", though " + known + " was known");
+          operation + " " + entry + ", though " + known + " was already known to be committed");
     }
     Objects.requireNonNull(operation).committedAt(entry.index());
   }
@@ -79,7 +79,10 @@ public final class ClientChecks {
     }
   }
 
-  /** A skipped command is committed, but its client is told that it was rejected. */
+  /**
+   * Returns whether an operator had the command skipped. Such a command is committed, but its
+   * client is told that it was rejected.
+   */
   private boolean isSkipped(Operation operation, Outcome outcome) {
     return outcome instanceof Outcome.Rejected
         && operation.committedIndex() != 0

@@ -55,13 +55,16 @@ public final class CommitChecks {
   private final List<Committed> history = new ArrayList<>();
   private final List<LogEntry> skips = new ArrayList<>();
 
-  /** For each member, the peers that it suspects of running twice under the same id. */
+  /** For each member, the node ids that it suspects are used by two processes at once. */
   private final Map<SimulatedMember, Set<NodeId>> doubted = new HashMap<>();
 
-  /** The process to which the leader of a term has sent flush notices. */
+  /**
+   * A follower's process to which the leader of a term has sent a {@link FlushNotice}. Such a
+   * notice says how far the leader's log is on disk, so that the follower can commit by itself.
+   */
   private record Notified(long term, NodeId follower, long bootId) {}
 
-  /** The highest index in the flush notices to each process. */
+  /** For each process, the highest index in the flush notices that were sent to it. */
   private final Map<Notified, Long> announced = new HashMap<>();
 
   private long firstAtFollowers;
@@ -78,8 +81,9 @@ public final class CommitChecks {
   }
 
   /**
-   * Checks flush notices, and tracks which peers the sender suspects of running twice. A message
-   * addressed to the suspected peer is ignored, because it only relays another member's suspicion.
+   * Checks flush notices, and learns from {@link LivesHeard} messages which node ids the sender
+   * suspects are used by two processes. Such a message is ignored if it is addressed to the
+   * suspected member, because the sender then only relays another member's suspicion.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
@@ -109,7 +113,7 @@ public final class CommitChecks {
     announced.merge(new Notified(notice.term(), to, header.toLife()), notice.index(), Math::max);
   }
 
-  /** Returns how often a follower has committed an entry before any leader. */
+  /** Returns how often a follower has committed an entry before any leader did. */
   public long firstAtFollowers() {
     return firstAtFollowers;
   }
@@ -132,7 +136,7 @@ public final class CommitChecks {
     return history.get((int) (index - 1));
   }
 
-  /** Returns the chain hash at a committed index. */
+  /** Returns the hash of the log up to a committed index. */
   public long hashAt(long index) {
     return index == 0 ? ChainHash.EMPTY : committed(index).entry.hash();
   }
@@ -195,8 +199,9 @@ public final class CommitChecks {
     long known = Math.min(commit, index());
     safety.commits(node, log, known, hashAt(known));
     if (commit > index()) {
-      // A follower counts in the committed configuration, for which its flush notice was sent. A
-      // newer one in its log lies after the announced entries.
+      // For a follower, the majority is counted in the committed configuration, because the leader
+      // sent the flush notice for that configuration. Any newer configuration in the follower's log
+      // comes after the entries that the notice covers.
       firstCommitted(node, state, commit, node.isLeader() ? members : membersAt(index()));
       invariants.reads().committed(commit);
     }
@@ -226,7 +231,13 @@ public final class CommitChecks {
         Quorums.isMajority(members, holding::contains),
         "I7 neither of two processes of one name is counted",
         node,
-        () -> "entry " + commit + ": left are " + holding + " of " + members);
+        () ->
+            "entry "
+                + commit
+                + ": without the suspected duplicates, it is stored on "
+                + holding
+                + " of "
+                + members);
     for (long i = index() + 1; i <= commit; i++) {
       LogEntry held = state.log().entry(i);
       LogEntry entry = held.isUnloaded() ? node.disk().readLog(i, 0).get(0) : held;

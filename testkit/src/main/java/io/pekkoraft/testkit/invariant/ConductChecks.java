@@ -31,11 +31,11 @@ public final class ConductChecks {
     /** Whether the member reports a stalled disk or state machine. */
     boolean hindered;
 
-    // while a message is being handled
+    // set only while the member handles a message
     @Nullable PeerMessage message;
     boolean followsOn;
 
-    // as a leader: the commit index last sent to each follower in this term
+    // for a leader: the commit index that it last sent to each follower in this term
     long toldTerm;
     final long[] told;
 
@@ -79,7 +79,7 @@ public final class ConductChecks {
     watched[node.index()].message = message;
   }
 
-  /** A leader's message was accepted. */
+  /** Called when the member has accepted a message from a leader. */
   void accepted(SimulatedMember node) {
     waitsAgain(node);
   }
@@ -143,7 +143,10 @@ public final class ConductChecks {
     }
   }
 
-  /** Checks a heartbeat's commit index, which may exceed the follower's log. */
+  /**
+   * Checks the commit index in a heartbeat. That index may lie beyond the end of the follower's
+   * log.
+   */
   void leaves(SimulatedMember node, Envelope envelope) {
     SimulatedMember to = simulation.member(envelope.header().to());
     if (!(envelope.message() instanceof Heartbeat heartbeat)
@@ -198,7 +201,8 @@ public final class ConductChecks {
   }
 
   /**
-   * Checks that a leader steps down after an election timeout without a majority, and not earlier.
+   * Checks that a leader steps down when no majority has answered it for an election timeout, and
+   * not earlier.
    */
   private void heartbeat(SimulatedMember node) {
     long quiet = elections.quietNanosAtBeat(node);
@@ -207,13 +211,13 @@ public final class ConductChecks {
         !(lost && node.isLeader()) || elections.isExcusedBySlowElection(node, quiet),
         "conduct: a leader without a majority gives up",
         node,
-        () -> "none has answered for " + quiet / 1_000_000 + " ms");
+        () -> "no majority has answered for " + quiet / 1_000_000 + " ms");
     invariants.check(
         lost
             || node.kind() != RaftStatus.Role.FOLLOWER
             || watched[node.index()].hindered
             || !node.state().configuration().isVoter(node.id())
-            || simulation.network().copies().isAny(), // leaders ignore a member that runs twice
+            || simulation.network().copies().isAny(), // leaders ignore duplicate processes
         "conduct: a leader gives its peers time to answer",
         node,
         () -> "it gave up after " + quiet / 1_000_000 + " ms");

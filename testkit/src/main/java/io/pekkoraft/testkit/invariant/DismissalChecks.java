@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that every dismissal is justified (invariant I34). A dismissed member stops taking part
- * until it is readmitted. That is justified only if it may have lost votes or acknowledged entries.
- * If two processes share an id, the process known to the other members must not be dismissed.
+ * Checks that every dismissal is justified (invariant I34). A dismissed member stops taking part in
+ * the group until it is readmitted. A dismissal is justified only if the member's disk may lack
+ * votes that it has given, or entries that it has acknowledged. If two processes share an id, the
+ * one that the other members already know must not be dismissed.
  */
 final class DismissalChecks {
 
-  /** One data directory, and its copies. */
+  /** Identifies a data directory. All copies of the directory have the same identity. */
   private record Identity(NodeId id, long incarnation) {
     static Identity of(SimulatedMember node) {
       return new Identity(node.id(), node.incarnation());
@@ -26,7 +27,8 @@ final class DismissalChecks {
   }
 
   /**
-   * One start of a process, with its recovered log position and its highest acknowledged position.
+   * One start of a process, with the log position that it recovered from its disk, and the highest
+   * position that it has acknowledged since.
    */
   private static final class Start {
     final LogPosition recovered;
@@ -67,8 +69,8 @@ final class DismissalChecks {
   }
 
   /**
-   * Returns the number of the latest start of member {@code of}, according to the disk of member
-   * {@code by}.
+   * Returns the number that identifies a member's latest start, as stored on a disk. The parameter
+   * {@code of} is the member that started, and {@code by} is the member whose disk is read.
    */
   private static long knownStart(SimulatedMember by, SimulatedMember of) {
     return by.disk().hardState().startOf(of.id(), of.incarnation());

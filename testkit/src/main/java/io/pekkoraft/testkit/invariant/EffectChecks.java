@@ -10,7 +10,8 @@ import java.util.Set;
 
 /**
  * Checks the side effects that state machines request (invariant I38). An effect may begin only
- * after its entry was applied, and the log may mark it as done only after it has succeeded.
+ * after its entry was applied. The log may mark an effect as done only after the effect has
+ * succeeded.
  */
 public final class EffectChecks {
   private final Invariants invariants;

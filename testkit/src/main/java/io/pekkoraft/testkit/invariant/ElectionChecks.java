@@ -34,7 +34,10 @@ public final class ElectionChecks {
     long bootId;
     long contactNanos;
 
-    /** How long after its start the member must refuse votes, to keep its earlier promises. */
+    /**
+     * How long the member must refuse votes after its start. Before the restart, it may have
+     * promised a leader not to vote for other candidates for this long.
+     */
     long owedNanos;
 
     @Nullable NodeId contactLeader;
@@ -47,7 +50,7 @@ public final class ElectionChecks {
     /** The duration of the member's last successful election, including the pre-vote. */
     long electionNanos;
 
-    /** The time as leader in this term, up to the last heartbeat and excluding pauses. */
+    /** How long the member had led in this term at its last heartbeat, excluding pauses. */
     long ranNanos;
 
     long beatAtNanos;
@@ -62,7 +65,7 @@ public final class ElectionChecks {
     boolean hadQuickAnswers;
 
     final long[] provenNanos;
-    // before the message that is being handled
+    // the member's state before it began to handle the current message
     long term;
     long commitIndex;
     long lastHash;
@@ -110,7 +113,10 @@ public final class ElectionChecks {
     watched[node.index()] = w;
   }
 
-  /** Forgets the member's promises, which belonged to its previous disk. */
+  /**
+   * Called when the member's disk is wiped. Forgets its votes and its promises to refuse other
+   * candidates, because they were stored on that disk.
+   */
   void wiped(SimulatedMember node) {
     promises[node.index()].clear();
     safety.diskReplaced(node);
@@ -191,8 +197,8 @@ public final class ElectionChecks {
   /**
    * A leader's heartbeat timer has fired.
    *
-   * @return the time since a majority last answered. A gap between two heartbeats counts as at most
-   *     two intervals, which excludes the leader's own pauses
+   * @return the time since a majority last answered. To exclude the leader's own pauses, the time
+   *     between two heartbeats counts as at most two heartbeat intervals
    */
   long quietNanosAtBeat(SimulatedMember leader) {
     Watched w = watched[leader.index()];
@@ -202,7 +208,7 @@ public final class ElectionChecks {
     w.beatAtNanos = now;
     w.hadQuickAnswers |=
         now - byQuorum(leader, w.answeredBeatNanos, now) < leader.electionTimeoutNanos() / 2
-            && !simulation.network().copies().isAny(); // leaders ignore a member that runs twice
+            && !simulation.network().copies().isAny(); // leaders ignore duplicate processes
     return w.ranNanos - byQuorum(leader, w.heardNanos, w.ranNanos);
   }
 
@@ -235,10 +241,10 @@ public final class ElectionChecks {
   }
 
   /**
-   * Returns whether a slow election allows the leader to keep waiting for replies from a majority.
-   * The leader may wait twice as long as its election took, up to eight election timeouts. Normally
-   * that time is measured from the last replies. Once a majority has replied quickly in this term,
-   * it is measured from the election.
+   * Returns whether the leader may keep waiting for replies from a majority because its election
+   * was slow. The leader may wait twice as long as its election took, up to eight election
+   * timeouts. Normally the wait begins when a majority last replied. If a majority has ever replied
+   * quickly in this term, the wait is measured from the election instead.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -372,7 +378,13 @@ public final class ElectionChecks {
         leftNanos == 0,
         "leader stickiness",
         node,
-        () -> what + " for " + asker + ", " + leftNanos / 1e6 + " ms before a promise is over");
+        () ->
+            what
+                + " for "
+                + asker
+                + ", "
+                + leftNanos / 1e6
+                + " ms before its promise to refuse votes is over");
   }
 
   void roleChanged(SimulatedMember node, RaftStatus.Role from, RaftStatus.Role to, long term) {
@@ -386,7 +398,12 @@ public final class ElectionChecks {
             from == RaftStatus.Role.PRE_CANDIDATE && isMajority(node, w.preVotes | bit(node)),
             "I26 an election follows a round that was won, or a live transfer",
             node,
-            () -> "round " + w.round + " had " + Long.bitCount(w.preVotes) + " grants of others");
+            () ->
+                "round "
+                    + w.round
+                    + " had "
+                    + Long.bitCount(w.preVotes)
+                    + " pre-votes from other members");
         checkStickiness(node, node.id(), "its own vote");
       }
       w.votes = 0;
@@ -411,7 +428,7 @@ public final class ElectionChecks {
         isMajority(node, w.votes | bit(node)),
         "I1 a leader has a majority of votes",
         node,
-        () -> Long.bitCount(w.votes) + " of others");
+        () -> Long.bitCount(w.votes) + " votes from other members");
     w.electionNanos = node.localNanos() - w.stoodNanos;
     w.ranNanos = 0;
     w.hadQuickAnswers = false;

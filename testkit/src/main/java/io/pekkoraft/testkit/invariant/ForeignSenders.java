@@ -16,9 +16,9 @@ final class ForeignSenders {
   private ForeignSenders() {}
 
   /**
-   * Returns whether the message must have no effect, because it names another group, the wrong
-   * incarnation of its sender or receiver, or a sender that was never a member. Vote requests from
-   * unknown senders are allowed. Boot ids are not checked here.
+   * Returns whether the receiver must ignore the message. That is the case if the message names
+   * another group, the wrong incarnation of its sender or receiver, or a sender that was never a
+   * member. Vote requests from unknown senders are allowed. Boot ids are not checked here.
    */
   static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
     Header header = envelope.header();
@@ -36,7 +36,8 @@ final class ForeignSenders {
       return false;
     }
     if (known != null) {
-      // A lagging receiver may accept a newer incarnation that the group has admitted.
+      // The receiver's configuration may be out of date, so it may accept a newer incarnation of
+      // the sender if the group has admitted that incarnation.
       return header.fromIncarnation() < known.incarnation()
           || !Invariants.of(simulation)
               .commits()

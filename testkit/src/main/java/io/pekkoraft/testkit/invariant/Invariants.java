@@ -248,8 +248,8 @@ public final class Invariants implements Checks {
   }
 
   /**
-   * Declares that the member lies about its log, so it may be elected without all committed
-   * entries.
+   * Declares that the test makes this member lie about its log. The checks then allow it to be
+   * elected without all committed entries.
    */
   public void expectLies(SimulatedMember node) {
     liars.add(node);
@@ -401,8 +401,9 @@ public final class Invariants implements Checks {
   @Override
   public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
     if (snapshot.index() < states.handedIndex(node)) {
-      // The state is rolled back to skip a command. The entry that orders the skip was
-      // committed during this event, so the checks have yet to see that commit.
+      // The member rolls its state back because an operator has told it to skip a command. The
+      // entry with that order was committed during the current event, so the checks must first be
+      // told of that commit.
       logs.look(node);
     }
     states.handed(node, snapshot);

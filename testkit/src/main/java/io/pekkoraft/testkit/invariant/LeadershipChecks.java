@@ -18,13 +18,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the leaderships that members publish, and leadership transfers (invariants I23, I30). */
+/**
+ * Checks leadership transfers, and the {@link Leadership} objects through which a leader tells its
+ * application about its term and its lease (invariants I23, I30).
+ */
 public final class LeadershipChecks {
 
   /** The state that these checks track for one member. */
   private static final class Watched {
     long bootNanos;
-    // the fields of the most recently sent leader message that this member has accepted
+    // the fields of the newest message, by send time, that this member has accepted from a leader
     long heardTerm;
     long heardSentNanos;
     long heardTransfer;
@@ -78,7 +81,10 @@ public final class LeadershipChecks {
     w.ordered = null;
   }
 
-  /** Records an accepted message of a leader, if it was sent later than all previous ones. */
+  /**
+   * Records a message that the member has accepted from a leader, if it was sent later than all
+   * previous ones.
+   */
   void accepted(SimulatedMember node, PeerMessage message) {
     Watched w = of(node);
     long sent = sentNanos(message);
@@ -149,7 +155,10 @@ public final class LeadershipChecks {
         && node.localNanos() - w.bootNanos >= node.electionTimeoutNanos();
   }
 
-  /** Returns whether the member stands for election because of an active transfer. */
+  /**
+   * Returns whether the member stands for election because a leadership transfer to it is in
+   * progress.
+   */
   boolean isOrdered(SimulatedMember node) {
     TimeoutNow ordered = of(node).ordered;
     return ordered != null && isLive(node, ordered.transferId(), ordered.term() + 1);
@@ -204,7 +213,8 @@ public final class LeadershipChecks {
           invariants.commits().termAt(invariants.appliedIndex(node)) == now.term(),
           "I30 a leadership begins when an entry of its term is applied",
           node,
-          () -> "term " + now.term() + ", applied is " + invariants.appliedIndex(node));
+          () ->
+              "term " + now.term() + ", but the applied index is " + invariants.appliedIndex(node));
       invariants.check(
           now.quorumSentNanos() > w.namedSentNanos,
           "I23 a leadership counts nothing from before an abort",
@@ -230,8 +240,9 @@ public final class LeadershipChecks {
             node,
             () -> "term " + newestTerm + " is led by " + leaders.get(newestTerm));
       }
-      // Two cases are exempt: the lease is not held yet, or the members' timeouts differ. A leader
-      // moves the start of its lease back if a voter has a shorter timeout.
+      // A lease must not start before the leader's election. The check is skipped while the leader
+      // holds no lease. It is also skipped if the members' election timeouts differ, because a
+      // leader uses an earlier start for its lease if a voter has a shorter timeout.
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
               || !published.holds(node.localNanos())

@@ -27,9 +27,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks logs and their snapshots (invariants I2, I8, I15, I24, I27). Two logs with the same chain
- * hash at an index are equal up to that index, so each check only needs to read the changed
- * entries.
+ * Checks logs and their snapshots (invariants I2, I8, I15, I24, I27). The hash of an entry also
+ * covers all earlier entries. Two logs with the same hash at an index are therefore equal up to
+ * that index, so each check only needs to read the changed entries.
  */
 final class LogChecks {
 
@@ -54,7 +54,7 @@ final class LogChecks {
     long term;
     boolean wasLeader;
     long snapshotIndex;
-    // while a message is being handled
+    // set while the member handles a message
     long commitBefore;
     @Nullable AppendEntries append;
 
@@ -78,7 +78,10 @@ final class LogChecks {
       membersSince[index] = changes ? index : membersSince[index - 1];
     }
 
-    /** Returns the current append's entry at this index, or null if there is none. */
+    /**
+     * Returns the entry at this index in the append that is being handled, or null if there is
+     * none.
+     */
     @Nullable LogEntry offeredAt(long index) {
       AppendEntries handled = append;
       if (handled == null) {
@@ -241,7 +244,8 @@ final class LogChecks {
   }
 
   /**
-   * Returns the newest configuration in the member's log, or the previous one if {@code before}.
+   * Returns the newest configuration in the member's log. If {@code before} is true, returns the
+   * configuration that precedes it.
    */
   Configuration members(SimulatedMember node, boolean before) {
     Watched w = watched[node.index()];

@@ -30,7 +30,10 @@ public final class MembersChecks {
   /** The changes that wait for an answer, each with the member that was asked. */
   private final Map<MembersOperation, SimulatedMember> open = new HashMap<>();
 
-  /** The pending changes that were requested directly from a leader and appended by that leader. */
+  /**
+   * The pending changes for which the member that was asked is a leader, and has appended the new
+   * configuration itself.
+   */
   private final Set<MembersOperation> begun = new HashSet<>();
 
   MembersChecks(Simulator simulation, Invariants invariants) {
@@ -112,7 +115,7 @@ public final class MembersChecks {
     return (members.voters().contains(node.member()) || members.outgoing().contains(node.member()));
   }
 
-  /** The caller that asked for a change was told how it ended. */
+  /** Checks the outcome that the caller of a membership change has received. */
   public void ended(MembersOperation change, MembershipOutcome outcome) {
     WantedMembers asked = change.members();
     open.remove(change);

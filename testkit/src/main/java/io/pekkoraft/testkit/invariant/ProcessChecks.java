@@ -26,8 +26,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes one process of a member. This class checks the process's failures and alarms, and passes
- * its decisions to the other checks and to the simulator's listeners.
+ * Observes one process of a member. This class checks the process's failures and its alarms, which
+ * are warnings about events that should not occur. It passes the process's decisions to the other
+ * checks and to the simulator's listeners.
  */
 public final class ProcessChecks implements NodeObserver {
   /**
@@ -42,7 +43,10 @@ public final class ProcessChecks implements NodeObserver {
   private final SimulatedMember node;
   private final List<String> alarms = new ArrayList<>();
 
-  /** For each leader, the election timeout about which this process has raised an alarm. */
+  /**
+   * For each leader, the mismatched election timeout that this process has already reported in an
+   * alarm.
+   */
   private final Map<NodeId, Long> reportedTimeouts = new HashMap<>();
 
   private boolean failureExpected;
@@ -239,7 +243,7 @@ public final class ProcessChecks implements NodeObserver {
 
   @Override
   public void resultsDiffer(long index, NodeId other) {
-    simulation.note(node, "another result at " + index + " than on " + other);
+    simulation.note(node, "has a different result at " + index + " than on " + other);
     invariants.check(
         simulation.workload().runsApplication(),
         "nobody's results differ, so nobody says so",
@@ -252,7 +256,7 @@ public final class ProcessChecks implements NodeObserver {
     if (index >= stoppedAt) {
       simulation.counters().add(Counters.Kind.STATE_TAKEN);
     }
-    simulation.note(node, "applies again, from the state of " + index);
+    simulation.note(node, "applies commands again, from the state of index " + index);
   }
 
   @Override

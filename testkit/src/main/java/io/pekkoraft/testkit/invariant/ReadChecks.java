@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * Checks reads that need no log entry (invariant I22). Each read must be as fresh as its
- * consistency level promises. Freshness is measured against the highest commit index of all
- * members, in the simulator's time.
+ * consistency level promises. Freshness is measured against the highest commit index that any
+ * member has reached, and uses the simulator's time rather than a member's clock.
  */
 public final class ReadChecks {
   private final Simulator simulation;
@@ -24,7 +24,7 @@ public final class ReadChecks {
   /** The group's commit index, keyed by the time at which it was first reached. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
 
-  /** The highest index that reads have returned, by the process's boot id. */
+  /** The highest index that reads have returned in each process, keyed by the process's boot id. */
   private final Map<Long, Long> shown = new HashMap<>();
 
   ReadChecks(Simulator simulation, Invariants invariants) {

@@ -23,7 +23,7 @@ public final class SessionChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;
 
-  /** For each index, a hash of the sessions on the first member that applied the entry. */
+  /** For each index, a hash of the session table of the first member that applied the entry. */
   private final Map<Long, Long> tables = new HashMap<>();
 
   SessionChecks(Invariants invariants) {
@@ -56,8 +56,8 @@ public final class SessionChecks {
   }
 
   private void checkTable(SimulatedMember node, LogEntry entry, ProtocolState own) {
-    // Members learn at different times that a command is skipped, so their stored replies can
-    // differ. Sessions are therefore compared only until the first skip.
+    // When an operator has a command skipped, the members learn of it at different times, so their
+    // stored replies can differ. Sessions are therefore compared only until the first skip.
     if (invariants.commits().skips().isEmpty()) {
       long hash = hash(own);
       Long first = tables.putIfAbsent(entry.index(), hash);
@@ -83,7 +83,7 @@ public final class SessionChecks {
    * Checks the final outcome that a client has received.
    *
    * @param operation the command's number
-   * @param doubtful whether an earlier attempt may have had the effect
+   * @param doubtful whether an earlier attempt to send the command may have taken effect
    */
   public void answered(long operation, Outcome outcome, boolean doubtful) {
     Long effect = safety.effectOf(operation);
@@ -96,7 +96,7 @@ public final class SessionChecks {
     if (!right) {
       throw invariants.violation(
           "I20 a session is told what became of its command",
-          "operation " + operation + ", with its effect at " + effect + ", was told " + outcome);
+          "operation " + operation + ", which took effect at " + effect + ", was told " + outcome);
     }
   }
 }

@@ -55,7 +55,10 @@ final class SkipChecks {
     lacking.set(node.index(), more);
   }
 
-  /** Checks that a member that applies a skip entry has skipped the command. */
+  /**
+   * If the entry is a skip entry, checks that the member has skipped the command that the entry
+   * names.
+   */
   void passed(SimulatedMember node, LogEntry entry) {
     if (entry.kind() != LogEntry.Kind.SKIP) {
       return;
@@ -65,7 +68,7 @@ final class SkipChecks {
         lacking.get(node.index()).contains(named),
         "I33 what is skipped is in no state behind that",
         node,
-        () -> "it holds " + named + " after " + entry);
+        () -> "its state still includes command " + named + " after " + entry);
   }
 
   /**
@@ -84,7 +87,10 @@ final class SkipChecks {
     lacking.set(node.index(), without);
   }
 
-  /** Returns the commands that the member has skipped but whose skip entries follow this index. */
+  /**
+   * Returns the commands that the member has already skipped, although their skip entries come
+   * after this index.
+   */
   Set<Long> early(SimulatedMember node, long index) {
     Set<Long> without = lacking.get(node.index());
     if (without.isEmpty()) {

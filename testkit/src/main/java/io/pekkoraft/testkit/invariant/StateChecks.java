@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * entry sets the expected result for all others.
  */
 public final class StateChecks {
-  /** The number of recent states that are kept as text. Reports show older ones as a hash. */
+  /**
+   * The number of recent states that are kept as text. Failure reports show older states as a hash.
+   */
   private static final int KEPT_IN_WORDS = 64;
 
   /**
@@ -75,14 +77,15 @@ public final class StateChecks {
   private final SkipChecks skips;
 
   /**
-   * The expected values by index. An element is null if that index has values only in {@link
-   * #early}.
+   * The expected result and state for each index. An element is null if that index has values only
+   * in {@link #early}.
    */
   private final List<@Nullable First> firsts = new ArrayList<>();
 
   /**
-   * The expected values for members that have skipped a command, but have not yet applied the entry
-   * that orders the skip. The keys are the index and the set of such commands.
+   * The expected results and states for members that have skipped a command, but have not yet
+   * applied the later entry in which an operator orders the skip. The outer key is the applied
+   * index, and the inner key is the set of such commands.
    */
   private final Map<Long, Map<Set<Long>, First>> early = new HashMap<>();
 
@@ -309,8 +312,8 @@ public final class StateChecks {
   }
 
   /**
-   * Returns whether a read matches a member's state at this index, or true if that cannot be
-   * checked.
+   * Returns whether the answer to a read matches some member's state at this index. Also returns
+   * true if that cannot be checked.
    */
   boolean isState(long index, byte[] answer) {
     if (index == 0 || simulation.workload().runsApplication()) {
@@ -334,7 +337,10 @@ public final class StateChecks {
             simulation.workload().runsApplication() ? ApplicationState.describe(entry) : entry);
   }
 
-  /** Names the first process, so that it cannot be confused with a later one of the same member. */
+  /**
+   * Names the process that first applied an entry, in a way that distinguishes it from a later
+   * process of the same member.
+   */
   private static String before(Boot first, Boot now) {
     String who = first.toString();
     return first.member.equals(now.member) ? who + " before its restart" : who;

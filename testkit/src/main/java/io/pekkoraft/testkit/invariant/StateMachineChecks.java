@@ -10,7 +10,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the events of one process's state machine to the checks that they concern. */
+/** Passes the events of one process's state machine to the relevant checks. */
 final class StateMachineChecks implements Checks.OfStateMachine {
   private final Invariants invariants;
   private final SimulatedMember node;

@@ -15,7 +15,10 @@ import java.util.Map;
 final class StickinessPromises {
   private final Map<NodeId, Long> untilNanos = new HashMap<>();
 
-  /** Returns the duration that a reply promises, or 0. */
+  /**
+   * Returns for how long the sender of this reply promises to refuse other candidates, or 0 if the
+   * message has no promise.
+   */
   static long of(PeerMessage message) {
     return message instanceof HeartbeatReply reply
         ? reply.holdOffNanos()

@@ -28,7 +28,7 @@ public final class TimerChecks {
     DUE
   }
 
-  /** A change to a timer while an entry was applied. */
+  /** The start, cancellation or firing of a timer during the application of an entry. */
   private record Event(Kind kind, String name, long afterNanos, long operation) {
     @Override
     public String toString() {
@@ -38,7 +38,7 @@ public final class TimerChecks {
 
   /**
    * @param sinceNanos the earliest virtual time at which the timer can have started
-   * @param startedNanos the log time of its start, or {@link #UNKNOWN}
+   * @param startedNanos the log time at which the timer started, or {@link #UNKNOWN}
    */
   private record Running(long sinceNanos, long startedNanos, long afterNanos) {}
 
@@ -177,8 +177,8 @@ public final class TimerChecks {
 
   /**
    * Returns the earliest virtual time at which a timer can have started. If a command started the
-   * timer, that is when the command was sent. If another timer started it, that is the other
-   * timer's earliest deadline.
+   * timer, the result is the time at which the command was sent. If another timer started it, the
+   * result is the other timer's earliest deadline.
    */
   private long since(Event start, @Nullable Running last) {
     Long byCommand = asked.get(start.operation());
@@ -202,7 +202,7 @@ public final class TimerChecks {
         () -> event + ", " + timer + ", at log time " + now + ", really " + simulation.nowNanos());
   }
 
-  /** Returns the virtual time in which the fastest clock advances by this duration. */
+  /** Returns how much virtual time the fastest clock needs to advance by this duration. */
   private long shortest(long nanos) {
     double fastest = 1;
     for (SimulatedMember node : simulation.nodes()) {

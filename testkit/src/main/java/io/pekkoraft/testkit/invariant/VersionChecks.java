@@ -9,7 +9,8 @@ import io.pekkoraft.testkit.engine.Simulator;
 
 /**
  * Checks that a state machine version is activated only if every member supports it (invariant
- * I39). A member still counts as supporting the version if it was downgraded later.
+ * I39). A member that has once supported the version still counts, even if the member was
+ * downgraded afterwards.
  */
 public final class VersionChecks {
   private final Simulator simulation;

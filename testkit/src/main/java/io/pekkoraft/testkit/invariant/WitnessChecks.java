@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * Checks that a witness receives only entries that some full member has on disk (invariant I35).
- * Otherwise a crash could leave the witness with the longest log. It would then refuse to vote for
- * any full member, and a witness cannot become the leader itself.
+ * Otherwise a crash could leave the witness with the longest log. No leader could then be elected:
+ * the witness would refuse to vote for any full member, and a witness never leads.
  */
 final class WitnessChecks {
   private final Invariants invariants;

@@ -1,6 +1,7 @@
 /**
  * The invariants that the protocol simulator checks in every run. Start with {@link
- * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md explains their names.
+ * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md explains the names of
+ * the invariants.
  */
 @InternalApi
 @NullMarked

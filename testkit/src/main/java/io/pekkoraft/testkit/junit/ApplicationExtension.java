@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each test gets its own cluster, which starts when the test first needs it. The invariants are
  * checked once more when the test has passed, and the cluster is closed after the test. If the test
- * fails, its steps and the way to repeat the run are printed to standard error and attached to the
- * failure.
+ * fails, a report lists its steps and the command that repeats the run. The report is printed to
+ * standard error and attached to the failure.
  */
 @StableApi
 public final class ApplicationExtension extends ClusterExtension {

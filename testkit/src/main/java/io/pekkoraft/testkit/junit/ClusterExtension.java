@@ -36,8 +36,8 @@ class ClusterExtension
    * @param cluster the type of the test's parameter
    * @param annotation the annotation of tests that run once per seed
    * @param seeds returns the seeds of an annotated method
-   * @param declared given a test's method and class, returns a function from a test instance to its
-   *     kit
+   * @param declared takes a test's method and class, and returns a function that finds the test kit
+   *     of a test instance
    */
   record Kind(
       Class<?> cluster,
@@ -50,8 +50,8 @@ class ClusterExtension
   private final boolean forOneSeed;
 
   /**
-   * @param kit returns the kit for a test instance. It is null in the extension that only expands a
-   *     test into its seeds
+   * @param kit returns the kit for a test instance. It is null if the extension only creates one
+   *     invocation of the test for each seed
    * @param forOneSeed false if the extension serves plain {@code @Test} methods
    */
   ClusterExtension(Kind kind, @Nullable Function<Object, SeededKit> kit, boolean forOneSeed) {
@@ -153,7 +153,11 @@ class ClusterExtension
     }
   }
 
-  /** Further runs begin only here, when the test's own methods have cleaned up after the first. */
+  /**
+   * Runs the test again if that is needed, to try other message orders or to shrink a failure. This
+   * has to wait until now, when the test's {@code AfterEach} methods have cleaned up after the
+   * first run.
+   */
   @Override
   public void afterEach(ExtensionContext context) {
     SeedSearch search = search(context);

@@ -14,12 +14,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
-/** Finds the kit of a {@link RaftTest} or an {@link ApplicationTest}. */
+/**
+ * Finds the test kit that creates the cluster for a {@link RaftTest} or an {@link ApplicationTest}.
+ */
 final class DeclaredKit {
 
   private DeclaredKit() {}
 
-  /** Returns a function from a test instance to the kit that the annotation or a field defines. */
+  /**
+   * Returns a function that finds the kit of a test instance. The kit is defined by the annotation
+   * or by a field.
+   */
   static Function<Object, SeededKit> ofRaftTest(Method method, Class<?> testClass) {
     @Nullable RaftTest test = method.getAnnotation(RaftTest.class);
     if (test != null && test.replicated() != Replicated.class) {
@@ -48,8 +53,9 @@ final class DeclaredKit {
   }
 
   /**
-   * Returns whether the class, a superclass or an enclosing class has a kit. A test that was meant
-   * for such a kit must not pass on the built-in state instead.
+   * Returns whether the class, a superclass or an enclosing class has a kit. If one does, the test
+   * was probably written for that kit. It must not fall back to the built-in state machine, with
+   * which it might pass by mistake.
    */
   private static boolean hasKit(@Nullable Class<?> type) {
     return type != null
@@ -60,7 +66,7 @@ final class DeclaredKit {
             || hasKit(type.getEnclosingClass()));
   }
 
-  /** Returns a function from a test instance to the kit in its field. */
+  /** Returns a function that reads the kit from a field of the test instance. */
   static Function<Object, SeededKit> ofApplicationTest(Method method, Class<?> testClass) {
     return field(
         ApplicationTestKit.class,

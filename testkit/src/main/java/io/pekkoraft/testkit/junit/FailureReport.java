@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.MultipleFailuresError;
 
-/** Reports a failed test on one screen: the expectation, the story, and how to repeat the run. */
+/**
+ * Writes the report of a failed test, which fits on one screen. It shows the failure's message, a
+ * timeline of the test's steps, and how to repeat the run.
+ */
 final class FailureReport {
   private static final int MESSAGE_LINES = 8;
   private static final int WIDTH = 200;
 
-  /** Matches the classes that throw on behalf of their callers. */
+  /** Matches library classes, such as assertions, that throw on behalf of their callers. */
   private static final Pattern LIBRARY =
       Pattern.compile("(java|jdk|scala|kotlin|org\\.(junit|assertj|hamcrest|scalatest))\\.");
 
@@ -59,7 +62,10 @@ final class FailureReport {
     return "mvn test -Dtest='" + name() + "' -Draft.seed=" + seed;
   }
 
-  /** Sets the text of the report, even if it is already attached, and writes the picture. */
+  /**
+   * Sets the text of the report, and writes the {@link Picture} of the run to a file. The text can
+   * still be replaced after the report was attached to a failure.
+   */
   void describe(RunResult run, String order, String advice, @Nullable Picture picture) {
     Throwable failure = Objects.requireNonNull(run.failure());
     StringBuilder text = new StringBuilder(name() + " failed with seed " + seed + order);
@@ -77,14 +83,18 @@ final class FailureReport {
     note.text = text.toString();
   }
 
-  /** Shortens a long message in the middle, because assertions end with their verdict. */
+  /**
+   * Returns the lines of the failure's message. A long message is shortened in the middle, because
+   * the last lines of an assertion's message say what was wrong.
+   */
   private List<String> expectation(Throwable failure) {
     String message = failure instanceof AssertionError ? failure.getMessage() : null;
     List<String> lines =
         new ArrayList<>(Objects.requireNonNullElse(message, failure.toString()).lines().toList());
     lines.removeIf(line -> line.isBlank() || line.contains(replay()));
     if (failure instanceof InvariantViolation violation) {
-      // The name of an invariant says what should be true, so it would mislead on its own.
+      // The name of an invariant says what should be true, so the name alone would mislead the
+      // reader.
       lines.replaceAll(
           line -> line.equals(violation.invariant()) ? "The check \"" + line + "\" failed:" : line);
     }
@@ -96,8 +106,8 @@ final class FailureReport {
   }
 
   /**
-   * Returns a text that is equal for two failures of the same invariant, or of the same line of the
-   * test. The values in their messages may differ.
+   * Returns a key that is equal for two failures if they violate the same invariant, or occur at
+   * the same line of the test. The values in their messages may differ.
    */
   String kindOf(Throwable failure) {
     if (failure instanceof InvariantViolation violation) {

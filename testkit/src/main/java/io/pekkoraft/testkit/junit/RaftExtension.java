@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each test gets its own cluster, which starts when the test first needs it. If the test fails,
- * its steps and the way to repeat the run are printed to standard error and attached to the
- * failure.
+ * a report lists its steps and the command that repeats the run. The report is printed to standard
+ * error and attached to the failure.
  */
 @StableApi
 public final class RaftExtension extends ClusterExtension {

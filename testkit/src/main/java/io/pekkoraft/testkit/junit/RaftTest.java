@@ -27,9 +27,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p>For more options, omit {@link #stateMachine} and give the test class exactly one field of type
- * {@link io.pekkoraft.testkit.RaftTestKit}, static or not. The seed of that kit is ignored. A test
- * that names no state and has no such field tests the {@link
- * io.pekkoraft.testkit.RaftTestKit#protocol protocol} alone.
+ * {@link io.pekkoraft.testkit.RaftTestKit}, static or not. The seed of that kit is ignored. If the
+ * annotation names no state machine or replicated state, and the class has no such field, the test
+ * runs the {@link io.pekkoraft.testkit.RaftTestKit#protocol protocol} alone.
  *
  * <p>A failure names its seed, and {@code -Draft.seed=17} runs only that seed. {@code
  * -Draft.seeds=1000} and {@code -Draft.seed.first=500} override the values of the annotation.
@@ -56,7 +56,7 @@ public @interface RaftTest {
   @SuppressWarnings("rawtypes") // the default has to be a class literal
   Class<? extends Replicated> replicated() default Replicated.class;
 
-  /** The number of members. It does not apply to a kit in a field. */
+  /** The number of members. It is ignored if the test uses a {@code RaftTestKit} from a field. */
   int members() default 3;
 
   /** The number of seeds for which the test runs. */

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * All runs of a test for one seed. JUnit performs the first. When that has ended, this class runs
- * the other orders, shrinks a failure, and reports it.
+ * Manages all runs of a test for one seed. JUnit performs the first run. Afterwards, this class
+ * runs the test again for each other order of message delivery that the test explores. If a run
+ * fails, this class shrinks the run to fewer steps, and reports the failure.
  */
 final class SeedSearch {
   private static final long SHRINK_SECONDS = 30;
@@ -38,7 +39,9 @@ final class SeedSearch {
     return current.cluster();
   }
 
-  /** Ends the test method of the first run, which has thrown nothing. */
+  /**
+   * Called when the test method has returned normally in the first run. Performs the final checks.
+   */
   void passed() {
     try {
       first.check();
@@ -49,7 +52,10 @@ final class SeedSearch {
     report.passed(first.picture());
   }
 
-  /** Reports a failure of the first run at once, for other extensions that handle it. */
+  /**
+   * Attaches the report to a failure of the first run at once, so that other extensions see the
+   * report when they handle the failure.
+   */
   void failed(Throwable failure) {
     if (first.result().failure() == null && !(failure instanceof TestAbortedException)) {
       first.failed(failure);
@@ -58,7 +64,10 @@ final class SeedSearch {
     }
   }
 
-  /** Performs the further runs, and throws the failure of a later order. */
+  /**
+   * Performs the remaining runs. If the test fails with another delivery order, throws that
+   * failure.
+   */
   void finish() {
     context.getExecutionException().ifPresent(this::failed);
     first.close();

@@ -22,7 +22,8 @@ interface SeededKit {
   Started start(String replay);
 
   /**
-   * A started cluster. The record is implicitly public, so its components stay as released.
+   * A started cluster. A record in an interface is implicitly public, so changing its components
+   * would break compatibility with earlier releases.
    *
    * @param check checks the invariants at the end of the test
    */

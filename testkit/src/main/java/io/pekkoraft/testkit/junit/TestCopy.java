@@ -24,8 +24,9 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A new instance of a test class, on which a test runs again within one JUnit test. JUnit cannot do
- * that itself without reporting each order, and each attempt of the shrinker, as a test.
+ * A new instance of a test class, used to run a test method again within one JUnit test. The test
+ * kit repeats a test to try other message orders, and to shrink a failure. If JUnit did the
+ * repeating, it would report each run as a separate test.
  */
 final class TestCopy {
   private final ExtensionContext context;
@@ -97,8 +98,9 @@ final class TestCopy {
   }
 
   /**
-   * Returns the copy's own extension if the given one is in a field, since its kit may use other
-   * fields.
+   * If the given extension is in a field of the original test instance, returns the extension in
+   * the same field of the copy. This matters because the extension's kit may use other fields of
+   * its instance. Otherwise returns the given extension.
    */
   ClusterExtension counterpart(ClusterExtension extension) {
     for (int i = 0; i < originals.size(); i++) {

@@ -18,7 +18,7 @@ final class TestRun {
   private @Nullable RunResult failed;
 
   /**
-   * @param drawn whether the run is recorded for a picture, which takes time
+   * @param drawn whether to record the run for a {@link Picture}. Recording slows the run down
    */
   TestRun(Choices.Plan plan, Supplier<SeededKit.Started> starter, boolean drawn) {
     this.plan = plan;

@@ -20,7 +20,7 @@ final class HoldingIntervals {
     }
   }
 
-  /** One acquisition that was granted, observed by one thread. */
+  /** Tracks the interval of one successful acquisition. Only one thread may use an instance. */
   final class Observed {
     private final String owner;
     private long from;

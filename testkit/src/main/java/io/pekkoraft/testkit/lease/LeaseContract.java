@@ -30,14 +30,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests an implementation of {@code org.apache.pekko.coordination.lease.javadsl.Lease} against what
- * Pekko requires and what the users of leases rely on. Extend this class with a test class that
- * provides a {@link LeaseHarness}.
+ * Tests an implementation of {@code org.apache.pekko.coordination.lease.javadsl.Lease} against
+ * Pekko's requirements and the guarantees that users of leases rely on. To use this class, write a
+ * subclass that provides a {@link LeaseHarness}. The harness has two <em>sides</em>, which are
+ * actor systems that get leases from the same backend.
  *
  * <p>The rules come from Pekko's documentation on implementing a lease. {@code acquire} completes
- * with true if the lease is acquired, completes with false if it certainly is not, and fails if
- * that is unknown. {@code checkLease} does not block, and returns true only if the lease is
- * certainly held. The callback for a lost lease is called only after the acquisition has completed.
+ * with true if the lease is acquired, completes with false if it is certainly not acquired, and
+ * fails if the result is unknown. {@code checkLease} does not block, and returns true only if the
+ * lease is certainly held. The callback for a lost lease is called only after the acquisition has
+ * completed.
  */
 @SuppressWarnings("MemberName") // test names are sentences in snake_case
 @StableApi
@@ -103,6 +105,7 @@ public abstract class LeaseContract {
     assertTrue(lease.checkLease());
   }
 
+  /** Checks that the owner of a lease can acquire the lease again while holding it. */
   @Test
   public void its_owner_gets_it_again() {
     Lease lease = left("a");
@@ -112,6 +115,7 @@ public abstract class LeaseContract {
     assertTrue(lease.checkLease());
   }
 
+  /** Checks that other owners cannot acquire a lease while it is held. */
   @Test
   public void nobody_else_gets_it() {
     assertTrue(acquire(left("a")));
@@ -146,6 +150,7 @@ public abstract class LeaseContract {
     assertEquals(0, losses.calls(), "leaseLost was called after a release");
   }
 
+  /** Checks that a release has no effect if the caller does not hold the lease. */
   @Test
   public void releasing_what_is_not_held_takes_it_from_nobody() {
     assertTrue(acquire(left("a")));
@@ -159,6 +164,7 @@ public abstract class LeaseContract {
     assertTrue(acquire(unknown));
   }
 
+  /** Checks that a holder that is cut off loses its lease, and that its callback is called once. */
   @Test
   public void a_silent_holder_loses_it_and_is_told_once() {
     LossCallback losses = losses();
@@ -191,6 +197,10 @@ public abstract class LeaseContract {
     assertEquals(1, first.calls());
   }
 
+  /**
+   * Cuts an owner off during {@code acquire}. The callback for a lost lease must then be called
+   * only if the acquisition has succeeded.
+   */
   @Test
   public void cut_off_while_acquiring_it_is_told_of_a_loss_only_if_it_was_acquired() {
     LossCallback losses = losses();
@@ -206,6 +216,7 @@ public abstract class LeaseContract {
     assertEquals(resultOrFalse(acquisition) ? 1 : 0, losses.calls());
   }
 
+  /** Checks that {@code acquire} fails with an exception if the backend does not answer. */
   @Test
   public void no_answer_is_neither_yes_nor_no() {
     Lease lease = left("a");
@@ -219,6 +230,7 @@ public abstract class LeaseContract {
     assertTrue(lease.checkLease());
   }
 
+  /** Checks that {@code release} does not report success if the backend does not answer. */
   @Test
   public void a_release_without_an_answer_is_no_success() {
     Lease lease = left("a");

@@ -6,8 +6,8 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
  * Connects a lease implementation to {@link LeaseContract}. It provides two actor systems that get
- * leases from one backend, and it can cut each of them off from that backend. The test's threads
- * call all methods, which may block.
+ * leases from one backend, and it can cut each of them off from that backend. All methods are
+ * called on the test's threads, and may block.
  */
 @StableApi
 public interface LeaseHarness {
@@ -33,8 +33,8 @@ public interface LeaseHarness {
   void reconnect(Side side);
 
   /**
-   * Returns the time after which the lease of a silent owner expires. For a test it should be a few
-   * seconds at most.
+   * Returns the time after which a lease expires if its owner no longer reaches the backend. For a
+   * test it should be a few seconds at most.
    */
   Duration timeToLive();
 

@@ -30,7 +30,7 @@ final class LossCallback implements Consumer<Optional<Throwable>> {
     return calls.get();
   }
 
-  /** Returns the number of calls before the acquisition had completed with true. */
+  /** Returns how often this callback was called before the acquisition had succeeded. */
   int callsBeforeAcquisition() {
     return callsBeforeAcquisition.get();
   }
@@ -45,9 +45,9 @@ final class LossCallback implements Consumer<Optional<Throwable>> {
 
   /**
    * Returns whether the acquisition has succeeded. If the callback runs on another thread, this
-   * method first waits for {@code acquire} to return its stage, because the acquiring thread may
-   * just be slow. The method inspects that stage itself, because a derived stage may complete
-   * later.
+   * method first waits for {@code acquire} to return its {@code CompletionStage}, because the
+   * acquiring thread may just be slow. The method inspects the original stage, because a stage
+   * derived from it may complete later.
    */
   private boolean isAcquired() {
     boolean inside = Thread.currentThread() == acquirer && !acquisition.isDone();

@@ -1,6 +1,6 @@
 /**
- * A reusable test of the contract of Pekko's {@code Lease} interface, for any implementation.
- * Extend {@link io.pekkoraft.testkit.lease.LeaseContract}.
+ * Reusable tests that check whether an implementation of Pekko's {@code Lease} interface keeps its
+ * contract. Extend {@link io.pekkoraft.testkit.lease.LeaseContract}.
  */
 @NullMarked
 package io.pekkoraft.testkit.lease;

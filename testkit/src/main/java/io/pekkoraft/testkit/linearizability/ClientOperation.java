@@ -4,8 +4,8 @@ import io.pekkoraft.annotation.StableApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a client, with its outcome. The times are ticks of the {@link History}, which give
- * only the order of events.
+ * One request of a client, with its outcome. The times are <em>ticks</em>, which are values of a
+ * counter in the {@link History}. They give only the order of events.
  *
  * @param client the name of the client, which is used only in reports
  * @param input the request

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the requests of clients and their responses, from any threads of one process. Only the
- * order of events counts, not the time between them. The history therefore numbers the events with
- * a counter: an operation gets one tick before its request leaves, and another after its response
- * has arrived. {@link LinearizabilityChecker} has an example.
+ * Records the requests of clients and their responses, from any number of threads in one process.
+ * Only the order of events counts, not the time between them. The history therefore numbers the
+ * events with a counter: an operation gets one number (a tick) before its request leaves, and
+ * another after its response has arrived. {@link LinearizabilityChecker} has an example.
  *
  * @param <I> the type of the requests
  * @param <O> the type of the responses

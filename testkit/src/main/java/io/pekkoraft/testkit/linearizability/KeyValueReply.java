@@ -12,7 +12,7 @@ public sealed interface KeyValueReply {
   /** The write was done. */
   record Done() implements KeyValueReply {}
 
-  /** The value was not the expected one, and is unchanged. */
+  /** A compare-and-set did not find the expected value, and has changed nothing. */
   record Refused() implements KeyValueReply {}
 
   /**

@@ -9,8 +9,9 @@ import io.pekkoraft.testkit.linearizability.KeyValueRequest.Put;
 import java.util.Optional;
 
 /**
- * The specification of a key-value store that is empty at first. Each key is a partition of its
- * own. Give every write a unique value, because two equal values can hide a fault.
+ * The specification of a key-value store that is empty at first. The checker treats each key
+ * separately, as a {@link Specification#partition}. Give every write a unique value, because two
+ * equal values can hide a fault.
  */
 @StableApi
 public final class KeyValueSpecification

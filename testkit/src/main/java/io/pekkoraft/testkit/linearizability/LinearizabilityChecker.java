@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a history is linearizable. That is the case if each operation can have taken
- * effect at a single moment between its call and its return, so that all outputs agree with the
- * {@link Specification}.
+ * Decides whether a history is linearizable. That is the case if each operation can be assigned a
+ * single moment between its call and its return, such that performing the operations in that order
+ * gives the outputs that the clients saw. The {@link Specification} defines the correct outputs.
  *
  * <pre>{@code
  * History<KeyValueRequest, KeyValueReply> history = new History<>();
@@ -22,10 +22,12 @@ import java.util.Map;
  * new LinearizabilityChecker<>(new KeyValueSpecification()).check(history).orFail();
  * }</pre>
  *
- * <p>The checker searches each partition separately, with the algorithm of Wing and Gong. As Lowe
- * proposed, it caches each visited search configuration, which is a set of operations and the
- * resulting state. It does not use recursion, so histories may be long. It becomes slow with many
- * concurrent operations on one key, especially if their outcomes are unknown.
+ * <p>The specification divides the operations into independent partitions, usually by key. The
+ * checker searches each partition separately, with the algorithm of Wing and Gong. As Lowe
+ * proposed, it caches each <em>search configuration</em> that it visits. Such a configuration
+ * consists of the operations that are ordered so far, and the resulting state. It does not use
+ * recursion, so histories may be long. It becomes slow with many concurrent operations on one key,
+ * especially if their outcomes are unknown.
  *
  * @param <S> the type of the state
  * @param <I> the type of the requests
@@ -34,7 +36,10 @@ import java.util.Map;
 @StableApi
 public final class LinearizabilityChecker<S, I, O> {
 
-  /** The default number of search configurations per partition. It needs about 200 MB of memory. */
+  /**
+   * The default limit on search configurations per partition. A search that reaches this limit
+   * needs about 200 MB of memory.
+   */
   public static final long DEFAULT_BUDGET = 2_000_000;
 
   private final Specification<S, I, O> specification;
@@ -46,7 +51,7 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * Creates a checker with another budget.
+   * Creates a checker with the given budget.
    *
    * @param budget how many search configurations to examine per partition before giving up. Each is
    *     kept in memory

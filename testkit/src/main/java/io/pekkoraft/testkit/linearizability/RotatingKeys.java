@@ -57,7 +57,7 @@ public final class RotatingKeys {
   /**
    * Returns the key for one operation, which counts as pending until {@link #ended} is called.
    *
-   * @param random a non-negative number, whose remainder selects the key
+   * @param random a non-negative number, which selects the key, modulo the number of keys in use
    */
   public synchronized String take(int random) {
     int slot = random % present.size();

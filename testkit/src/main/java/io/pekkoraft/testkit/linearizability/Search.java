@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for a linearization of one partition's operations (Lowe, "Testing for linearizability").
- * The calls and returns of the completed operations form a doubly linked list in tick order. An
- * operation is removed from the list when it is placed in the linearization.
+ * The calls and returns of the completed operations form a doubly linked list, sorted by their
+ * logical times (ticks). An operation is removed from the list when it is placed in the
+ * linearization.
  *
- * <p>The candidates for the next place are the operations that were called before the first
- * remaining return. Operations with an unknown outcome are tried last, so that they are placed only
- * where they are needed.
+ * <p>The candidates for the next position in the linearization are the operations that were called
+ * before the first return that is still in the list. Operations with an unknown outcome are tried
+ * last, so that they are placed only where they are needed.
  */
 final class Search<S, I, O> {
   enum Result {
@@ -69,7 +70,7 @@ final class Search<S, I, O> {
     this.state = specification.initial();
   }
 
-  // --- the list: 2 i is the call of operation i, 2 i + 1 its return
+  // --- the list: element 2*i is the call of operation i, and element 2*i + 1 is its return
 
   private void link() {
     List<Integer> events = new ArrayList<>(2 * known);
@@ -102,7 +103,10 @@ final class Search<S, I, O> {
     previous[next[event]] = previous[event];
   }
 
-  /** Undoes {@link #lift}. The reverse order restores the neighbours' links. */
+  /**
+   * Undoes {@link #lift}. The two events are relinked in reverse order, which restores their
+   * neighbours' links.
+   */
   private void putBack(int operation) {
     relink(2 * operation + 1);
     relink(2 * operation);
@@ -133,7 +137,10 @@ final class Search<S, I, O> {
     return Result.FOUND;
   }
 
-  /** Places the first fitting candidate after the given one, and returns it or {@link #NOBODY}. */
+  /**
+   * Tries the candidates that follow the given one, and places the first that fits. Returns that
+   * candidate, or {@link #NOBODY} if none fits.
+   */
   private int place(int after) {
     int event = next[head];
     // Resume after the candidate that was tried last. Backtracking has put it back in the list.
@@ -159,7 +166,10 @@ final class Search<S, I, O> {
     return NOBODY;
   }
 
-  /** Places an operation if its output matches and the resulting configuration is new. */
+  /**
+   * Places an operation if its output matches the specification, and the search has not yet visited
+   * the resulting {@link Configuration}.
+   */
   private boolean fits(int index) {
     ClientOperation<I, O> operation = operations.get(index);
     Step<S, O> step = specification.step(state, operation.input());
@@ -200,8 +210,9 @@ final class Search<S, I, O> {
 
   /**
    * After a failed search, returns the tick of the furthest return that the search has reached. The
-   * history up to just before that tick is linearizable. However, no order explains the final
-   * results of all operations that were called before that tick.
+   * history up to just before that tick is linearizable. However, the operations that were called
+   * before that tick have no valid order once the results that arrived later are taken into
+   * account.
    */
   long blockedAt() {
     return blockedAt;
@@ -223,8 +234,9 @@ final class Search<S, I, O> {
   private record Configuration<S>(Placed.Snapshot placed, S state) {}
 
   /**
-   * A bit set of operations. Completed operations are placed nearly in order, so the set begins
-   * with ones and ends with zeros. A snapshot stores only the words in between.
+   * A bit set of the placed operations. Completed operations are placed nearly in order, so the set
+   * begins with ones and ends with zeros. A snapshot of the set stores only the 64-bit words
+   * between those two parts.
    */
   private static final class Placed {
     private final long[] words;

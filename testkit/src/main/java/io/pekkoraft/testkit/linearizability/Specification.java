@@ -21,8 +21,8 @@ public interface Specification<S, I, O> {
   S initial();
 
   /**
-   * Performs an operation. It must accept every input in every state, so express a refusal as an
-   * output.
+   * Performs an operation. This method must accept every input in every state. If the system
+   * refuses an input, return that refusal as the output.
    */
   Step<S, O> step(S state, I input);
 
@@ -37,8 +37,8 @@ public interface Specification<S, I, O> {
   /**
    * Returns the partition of an operation, which is usually its key. Operations of different
    * partitions must not affect each other. Each partition is then checked separately, which is much
-   * faster, and valid because linearizability is a local property (Herlihy and Wing). By default,
-   * all operations are in one partition.
+   * faster. This is valid because linearizability is a local property (Herlihy and Wing). By
+   * default, all operations are in one partition.
    */
   default Object partition(I input) {
     return "all";

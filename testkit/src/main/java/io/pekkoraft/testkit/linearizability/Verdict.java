@@ -12,7 +12,7 @@ public sealed interface Verdict {
    * The checker found an order of the operations that explains all responses.
    *
    * @param operations the number of operations in all partitions
-   * @param configurations the number of search configurations that were examined
+   * @param configurations the number of partial orderings that the search examined
    */
   record Linearizable(long operations, long configurations) implements Verdict {}
 
@@ -24,8 +24,9 @@ public sealed interface Verdict {
   record NotLinearizable(String explanation) implements Verdict {}
 
   /**
-   * The search gave up, which is not a pass. Spread the load over more keys, have fewer operations
-   * with an unknown outcome (see {@link RotatingKeys}), or raise the budget.
+   * The search gave up, so the history may or may not be linearizable. To get a result, spread the
+   * load over more keys, reduce the number of operations with an unknown outcome (see {@link
+   * RotatingKeys}), or raise the checker's budget.
    *
    * @param reason why the search was too large
    */

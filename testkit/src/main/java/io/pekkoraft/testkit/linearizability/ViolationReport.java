@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViolationReport<S, I, O> {
   /**
-   * The number of configurations that all searches for one report may examine. If they need more,
-   * the reported set of operations may not be minimal.
+   * The total number of configurations (partial orderings) that the searches for one report may
+   * examine. If the searches need more, the reported set of operations may not be minimal.
    */
   private static final long EFFORT = 4_000_000;
 
@@ -103,7 +103,10 @@ final class ViolationReport<S, I, O> {
     }
   }
 
-  /** Removes operations that were needed during shrinking, but not for the final conflict. */
+  /**
+   * Removes the operations that were kept during shrinking, but that the final conflict does not
+   * need.
+   */
   private List<ClientOperation<I, O>> withoutDetours(
       List<ClientOperation<I, O>> found, List<ClientOperation<I, O>> part) {
     List<ClientOperation<I, O>> conflict = found;
@@ -120,7 +123,10 @@ final class ViolationReport<S, I, O> {
     return conflict;
   }
 
-  /** Removes as many operations as possible, in chunks that halve in size. */
+  /**
+   * Removes as many operations as possible while the rest still conflict. It tries to remove whole
+   * chunks, and halves the chunk size after each pass.
+   */
   private List<ClientOperation<I, O>> shrink(
       List<ClientOperation<I, O>> part, Set<ClientOperation<I, O>> needed) {
     List<ClientOperation<I, O>> conflict = new ArrayList<>(part);

@@ -7,7 +7,10 @@ import java.util.List;
  * spans the time of the cut.
  */
 final class Cuts {
-  /** Tells whether the link from one lane to another is cut. */
+  /**
+   * Tells whether the link from one member to another is cut. A member is identified by the number
+   * of its lane (timeline) in the diagram.
+   */
   @FunctionalInterface
   interface Links {
     boolean isCut(int from, int to);

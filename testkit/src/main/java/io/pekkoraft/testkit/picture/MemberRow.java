@@ -10,10 +10,13 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** The state that a picture shows of one member: its process, its role, its log and its disk. */
+/**
+ * The state of one member, as a {@link Picture} shows it: its process, its role, its log and its
+ * disk.
+ */
 @InternalApi
 public final class MemberRow {
-  /** The page's scripts depend on these names. */
+  /** The scripts of the picture's HTML page depend on these names. */
   static final List<String> FIELDS =
       List.of(
           "process",
@@ -80,7 +83,7 @@ public final class MemberRow {
     set("snapshot", state.snapshotIndex());
   }
 
-  /** No member runs on this machine. */
+  /** Clears the member's fields, because no member runs on this machine. */
   public void noMember() {
     Arrays.fill(values, fields.indexOf("role"), fields.indexOf("snapshot") + 1, null);
   }

@@ -10,8 +10,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how one kind of message is shown in a picture: its label and its fields. Each field is
- * read either from the whole message or, for a flight record, from the recorded header.
+ * Describes how one kind of message is shown in a {@link Picture}: its label and its fields. In a
+ * simulation, each field is read from the whole message. A {@link FlightRecord} keeps only the
+ * header of a message, so for such a record the fields are read from the header.
  */
 final class MessageDescription<M extends PeerMessage> {
   /** Reads a field from a whole message; null hides the field. */
@@ -51,8 +52,8 @@ final class MessageDescription<M extends PeerMessage> {
   /**
    * Describes a request. Its first field is the term.
    *
-   * @param label the text at its arrow, which may contain field names in braces
-   * @param family messages of one family have one colour
+   * @param label the text next to the message's arrow, which may contain field names in braces
+   * @param family the name of a set of message kinds that are drawn in the same colour
    */
   static <M extends PeerMessage> MessageDescription<M> request(
       Class<M> type, String label, String family) {

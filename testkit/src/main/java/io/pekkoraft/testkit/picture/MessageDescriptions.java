@@ -49,8 +49,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how each protocol message is drawn. The descriptions serve both simulated runs and
- * flight records of real incidents.
+ * Describes how each protocol message is drawn in a {@link Picture}. The descriptions are used both
+ * for simulated runs and for the {@link FlightRecord}s of real members.
  */
 @InternalApi
 public final class MessageDescriptions {
@@ -190,9 +190,9 @@ public final class MessageDescriptions {
       DESCRIPTIONS.stream().map(MessageDescription::kind).toList();
 
   /**
-   * A message, without the bytes that it carries.
+   * The values that a picture shows of one message. They do not include the payload's bytes.
    *
-   * @param kind its place in {@link #KINDS}
+   * @param kind the index of the message's kind in {@link #KINDS}
    * @param values one for each field of the kind; null for a field that is not shown
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
@@ -227,7 +227,9 @@ public final class MessageDescriptions {
     throw new IllegalArgumentException("no message is called " + name);
   }
 
-  /** Returns an entry's payload as it was proposed, without the time that the leader has added. */
+  /**
+   * Returns an entry's payload as it was proposed, without the timestamp that the leader has added.
+   */
   public static byte[] requestOf(LogEntry entry) {
     return entry.kind() == LogEntry.Kind.SESSION
         ? SessionEntry.requestOf(entry.payload())

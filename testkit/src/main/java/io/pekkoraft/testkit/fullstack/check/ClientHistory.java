@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * Records the applied commands and the outcomes that clients received. It checks that all members
- * apply the same commands in the same order, and only commands that were proposed.
+ * apply the same commands in the same order, and that every applied command was proposed.
  */
 public final class ClientHistory {
   private final VirtualWorld world;
@@ -85,7 +85,8 @@ public final class ClientHistory {
   }
 
   /**
-   * A member has applied a command.
+   * Records that a member has applied a command, and compares the result and the state with those
+   * of the other members.
    *
    * @param chain a hash of all commands that the member has applied, including this one
    */
@@ -102,8 +103,8 @@ public final class ClientHistory {
       applied.put(index, new Applied(result.clone(), chain));
       clients.committed(ByteBuffer.wrap(command.clone()), index);
     } else {
-      states.sameResult(machine, first.result, result, () -> "has another result at " + index);
-      states.sameState(machine, first.chain, chain, () -> "has another state at " + index);
+      states.sameResult(machine, first.result, result, () -> "has a different result at " + index);
+      states.sameState(machine, first.chain, chain, () -> "has a different state at " + index);
     }
     world.trace().mix(index);
     world.trace().mix(chain);
@@ -116,11 +117,11 @@ public final class ClientHistory {
           machine,
           stateAt(index),
           new StateMark(index, chain),
-          () -> "restores another state after " + index);
+          () -> "restores the wrong state for index " + index);
     }
   }
 
-  /** A member is about to apply a command. */
+  /** Checks the index of a command that a member is about to apply. */
   public void applies(Machine machine, long previousIndex, long index) {
     commits.applies(machine, previousIndex, index, true);
   }

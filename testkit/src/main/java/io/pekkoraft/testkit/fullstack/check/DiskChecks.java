@@ -43,7 +43,7 @@ public final class DiskChecks {
   private final Map<String, Long> versions = new HashMap<>();
   private final Map<String, DurableLog> logs = new HashMap<>();
 
-  /** The chain hashes at the commit indexes that members have reported. */
+  /** For each commit index that a member has reported, the hash of the log up to that index. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
 
   /** The highest commit index that each member has reported as a leader. */
@@ -143,7 +143,9 @@ public final class DiskChecks {
     }
   }
 
-  /** Checks that a snapshot file contains the state at its descriptor's index. */
+  /**
+   * Checks that a snapshot file contains the state as of the index in the snapshot's descriptor.
+   */
   private void compareState(Machine machine, @Nullable DurableLog before, DurableLog now) {
     SnapshotDescriptor snapshot = now.snapshot();
     StateMark state = now.state();
@@ -158,7 +160,7 @@ public final class DiskChecks {
   /**
    * Records that a disk has lost durable data. The member's earlier votes and acknowledgements
    * remain valid, so the checks keep using the log as it was last read. The member must not take
-   * part any more.
+   * part in the group any more.
    *
    * @param what the cause of the loss
    */
@@ -185,7 +187,9 @@ public final class DiskChecks {
     SnapshotDescriptor needed = look(machine).snapshot();
     if (needed != null) {
       states.needsSnapshotFile(
-          machine, !needed.file().equals(file), () -> "deletes it before another is stored");
+          machine,
+          !needed.file().equals(file),
+          () -> "deletes its snapshot file before another is stored");
     }
   }
 
@@ -217,7 +221,7 @@ public final class DiskChecks {
   }
 
   /**
-   * @param all the disk of each machine, in order
+   * @param all the durable log of each machine, in the order of {@code machines}
    */
   private Set<NodeId> holders(List<DurableLog> all, long index, long hash) {
     Set<NodeId> holders = new HashSet<>();
@@ -230,8 +234,8 @@ public final class DiskChecks {
   }
 
   /**
-   * Like {@link #committed(Machine, long)}. If the leader already has an entry at this index on its
-   * disk, also checks that it is the committed entry.
+   * Like {@link #committed(Machine, long)}. If the leader's disk already has an entry at this
+   * index, this method also checks that the entry is the committed one.
    */
   public void committedByLeader(Machine leader, long index) {
     if (index <= committedByLeader.getOrDefault(leader.name(), 0L)) {

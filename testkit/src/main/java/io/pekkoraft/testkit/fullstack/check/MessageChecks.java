@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares messages with one another: replies with their requests, boot ids with process starts,
- * and received messages with sent ones.
+ * Checks that messages are consistent. A reply must match its request, a boot id must belong to the
+ * sender's current process, and a received message must equal the sent one.
  */
 public final class MessageChecks {
   private final VirtualWorld world;
@@ -84,14 +84,15 @@ public final class MessageChecks {
   }
 
   /**
-   * Checks that the acknowledged offset of a snapshot transfer never decreases. A corrupt part
-   * would restart the transfer, but this simulator never corrupts parts.
+   * Checks that the acknowledged offset of a snapshot transfer never decreases. A corrupt part of
+   * the snapshot would restart the transfer, but this simulator never corrupts a part.
    */
   private void stored(Flight flight, InstallSnapshotReply reply, Transfer snapshot) {
     Long before = offsets.put(snapshot, reply.nextOffset());
     if (before != null && reply.nextOffset() < before) {
       world.violation(
-          "L6 what is stored of a snapshot stays", flight + " after " + before + " were stored");
+          "L6 what is stored of a snapshot stays",
+          flight + " after " + before + " bytes were stored");
     }
   }
 

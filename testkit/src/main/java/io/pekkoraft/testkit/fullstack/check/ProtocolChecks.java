@@ -38,7 +38,7 @@ public final class ProtocolChecks {
   /** The members that have acted as the leader of each term. */
   private final Map<Long, Set<Machine>> leaders = new HashMap<>();
 
-  /** For each term, the chain hashes of the entries that its leader has sent, by index. */
+  /** For each term, the hashes of the entries that the term's leader has sent, keyed by index. */
   private final Map<Long, Map<Long, Long>> leadersHashes = new HashMap<>();
 
   private long acknowledgedIndex;
@@ -59,7 +59,7 @@ public final class ProtocolChecks {
     return highestTerm;
   }
 
-  /** A client was told that its command is committed at this index. */
+  /** Called when a client is told that its command is committed at this index. */
   public void acknowledged(Machine by, long index) {
     disks.committed(by, index);
     acknowledgedIndex = Math.max(acknowledgedIndex, index);

@@ -81,7 +81,8 @@ public final class FullStackMember {
             0,
             "pekko-raft.persistence.snapshot-store.directory",
             DataPaths.DESCRIPTORS,
-            "pekko-raft.direct-completion", // the checks see each answer at the step that gives it
+            "pekko-raft.direct-completion", // so that the checks see each reply in the step that
+                                            // produces it
             "on",
             "pekko.log-dead-letters",
             "off",
@@ -138,7 +139,10 @@ public final class FullStackMember {
     return running;
   }
 
-  /** Returns the state machine of the latest start, or null if there was no start. */
+  /**
+   * Returns the state machine that was created at the member's latest start, or null if the member
+   * has never started.
+   */
   public @Nullable StateMachine stateMachine() {
     return stateMachine;
   }

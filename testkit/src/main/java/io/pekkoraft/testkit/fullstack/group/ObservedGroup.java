@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a member's handle, so that its calls run on the member's machine and its proposals and
- * outcomes are recorded in a history. A request never completes if the process ends first, because
- * a real client would have died with that process.
+ * outcomes are recorded in a history. If the member's process ends while a request is pending, the
+ * request never completes, because a real client would have died with that process.
  */
 final class ObservedGroup implements RaftGroup {
   private final RaftGroup inner;

@@ -45,7 +45,7 @@ public final class MachineBoot {
    */
   public static MachineBoot current() {
     return Objects.requireNonNull(
-        CURRENT.get(), "only for actor systems that a VirtualWorld has started");
+        CURRENT.get(), "this works only for actor systems that a VirtualWorld has started");
   }
 
   public Machine machine() {
@@ -78,7 +78,10 @@ public final class MachineBoot {
     return over;
   }
 
-  /** Runs code with this process as the {@link #current} one. A pause defers the code. */
+  /**
+   * Runs code with this process as the {@link #current} one. If the process is paused, the code
+   * runs when the process resumes.
+   */
   public void run(Runnable code) {
     if (over) {
       return;
@@ -102,7 +105,10 @@ public final class MachineBoot {
     machine.settled();
   }
 
-  /** Runs code that may block on futures. Ready tasks run while it is blocked. */
+  /**
+   * Runs code that may block on futures. While the code is blocked, other tasks that are ready can
+   * run.
+   */
   public <T> T call(Supplier<T> code) {
     List<T> result = new ArrayList<>(1);
     time.pumping(
@@ -132,7 +138,8 @@ public final class MachineBoot {
    */
   public void takeTime(long virtualNanos) {
     time.takeTime(virtualNanos);
-    // Nothing resumes the process once a failure has stopped the event loop.
+    // Stop waiting if a failure has stopped the event loop, because the process would never be
+    // resumed.
     while (paused && !over && !time.isStopped()) {
       time.takeTime(LOOK_AGAIN_NANOS);
     }

@@ -17,8 +17,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the messages that leave and enter an actor system into bytes and back, with the system's
- * real serializers.
+ * Serializes the messages that leave an actor system, and deserializes those that enter it. It uses
+ * the system's real serializers.
  */
 public final class ParcelSerializer {
   private final ExtendedActorSystem system;

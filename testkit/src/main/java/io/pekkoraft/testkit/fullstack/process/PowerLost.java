@@ -1,6 +1,9 @@
 package io.pekkoraft.testkit.fullstack.process;
 
-/** Unwinds the code that was running on a machine when it lost power. It never reaches a test. */
+/**
+ * Thrown to unwind the stack of the code that was running when its machine lost power. This error
+ * never reaches a test.
+ */
 public final class PowerLost extends Error {
   private static final long serialVersionUID = 1L;
 

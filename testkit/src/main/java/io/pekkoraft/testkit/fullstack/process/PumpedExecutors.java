@@ -19,8 +19,8 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
   /**
-   * The dispatcher of Pekko's logging actors. Their tasks do not count as steps, so that the
-   * logging level cannot change a run.
+   * The dispatcher of Pekko's logging actors. Their tasks do not count as steps of the simulation,
+   * so that the logging level cannot change a run.
    */
   static final String LOG_DISPATCHER = "pekko.actor.simulated-log-dispatcher";
 
@@ -100,8 +100,9 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   /**
-   * The executor for Pekko's logging. It runs tasks even while the process hangs or is paused. A
-   * deferred task would later count as a step, so logging would change the run.
+   * The executor for Pekko's logging. It runs tasks even while the process hangs or is paused. If
+   * it deferred a task, the task would later count as a step, and logging would then change the
+   * run.
    */
   private static final class LogThread extends Pumped {
     LogThread(MachineBoot boot) {

@@ -43,9 +43,10 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   }
 
   /**
-   * Moves Pekko's event stream unsubscriber to the logging dispatcher, for which Pekko has no
-   * setting. That actor watches all subscribers, including the loggers, so its work depends on the
-   * logging level. On a normal dispatcher, the logging level would therefore change the run.
+   * Moves Pekko's {@code eventStreamUnsubscriber} actor to the logging dispatcher. This is done in
+   * code, because Pekko has no setting for it. The actor watches all subscribers, including the
+   * loggers, so its work depends on the logging level. If it ran on a normal dispatcher, the
+   * logging level would therefore change the run.
    */
   @Override
   public InternalActorRef actorOf(

@@ -44,7 +44,7 @@ public final class VirtualConfigurations {
     forced.put("pekko.loggers-dispatcher", PumpedExecutors.LOG_DISPATCHER);
     forced.put("pekko.actor.provider", SimulatedRefProvider.class.getName());
     forced.put("pekko.scheduler.implementation", VirtualScheduler.class.getName());
-    forced.put("pekko.fail-mixed-versions", "off"); // need not be checked in each run
+    forced.put("pekko.fail-mixed-versions", "off"); // saves a check of the versions in each run
     forced.put("pekko.jvm-shutdown-hooks", "off");
     forced.put("pekko.jvm-exit-on-fatal-error", "off");
     forced.put("pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off");

@@ -22,9 +22,9 @@ public final class VirtualTime {
   private static final String ELSEWHERE =
       "an actor got a message from a thread outside the simulation, so the seed cannot repeat this"
           + " run. Either the application starts a thread, or it uses the result of Pekko's ask in"
-          + " Java (AskPattern, or ask and askWithStatus of an ActorContext), which arrives on a"
-          + " thread of the JDK. Replace the ask with tell and a message adapter, or with"
-          + " pipeToSelf of a stage from pekko-raft";
+          + " Java (AskPattern, or ask and askWithStatus of an ActorContext). That result arrives"
+          + " on a thread of the JDK. Replace the ask with tell and a message adapter, or call"
+          + " pipeToSelf with a CompletionStage from pekko-raft";
 
   /** A scheduled event. Events for the same instant run in the order of scheduling. */
   private record Due(long nanos, long sequence, Runnable what) {}
@@ -129,7 +129,10 @@ public final class VirtualTime {
     at(nowNanos + Math.max(0, nanos), what);
   }
 
-  /** Runs the next task or event that is due by {@code endNanos}, or returns false. */
+  /**
+   * Runs the next task or event that is due by {@code endNanos}. Returns false if there is none, or
+   * if the event loop is stopped.
+   */
   boolean step(long endNanos) {
     runLogging();
     if (calledFromOtherThread) {
@@ -214,7 +217,7 @@ public final class VirtualTime {
     stepsAtThisInstant++;
     if (stepsAtThisInstant > MOST_AT_ONE_INSTANT) {
       throw new AssertionError(
-          "endless: " + MOST_AT_ONE_INSTANT + " steps, and no time has passed");
+          "endless loop: " + MOST_AT_ONE_INSTANT + " steps, and no time has passed");
     }
   }
 }

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.Enumeration;
 
 /**
- * Hides the manifests of the class path from Pekko. Pekko reads all of them to compare versions
- * whenever an actor system starts, which would take a tenth of a run's time.
+ * Hides the manifests on the class path from Pekko. Whenever an actor system starts, Pekko reads
+ * all manifests to compare versions. That would take a tenth of a run's time.
  */
 public final class WithoutManifests extends ClassLoader {
   private static final String MANIFEST = "META-INF/MANIFEST.MF";
@@ -17,8 +17,8 @@ public final class WithoutManifests extends ClassLoader {
   }
 
   /**
-   * Shared by worlds, because Typesafe Config parses all {@code reference.conf} files again
-   * whenever the class loader changes.
+   * All simulations share this loader, because Typesafe Config parses all {@code reference.conf}
+   * files again whenever the class loader changes.
    */
   private static final ClassLoader USUAL =
       new WithoutManifests(WithoutManifests.class.getClassLoader());

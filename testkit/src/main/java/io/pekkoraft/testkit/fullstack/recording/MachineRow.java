@@ -13,8 +13,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data for one machine's lane (timeline) in a picture: its member, its pending requests and its
- * singleton instances.
+ * The data for one machine's lane (timeline) in the diagram of a run: the machine's member, pending
+ * requests and singleton instances.
  */
 final class MachineRow {
   /** A singleton's instance. */

@@ -23,8 +23,9 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes one start of a member, and passes its decisions to the world's listener. The role is
- * read directly from the actor between two messages, because a query message would change the run.
+ * Observes a member from its start until it stops, and passes its decisions to the {@link
+ * WorldListener}. The member's role is read directly from its actor while the actor is between
+ * messages, because sending a query would change the run.
  */
 public final class ObservedMember implements NodeObserver {
   private final MachineBoot boot;
@@ -67,7 +68,7 @@ public final class ObservedMember implements NodeObserver {
         : null;
   }
 
-  /** Returns whether the member has recovered and has not failed. */
+  /** Returns whether the member has finished its recovery at startup, and has not failed. */
   public boolean takesPart() {
     Role role = role();
     return role != null
@@ -92,7 +93,10 @@ public final class ObservedMember implements NodeObserver {
     return !awaited.remove(message);
   }
 
-  /** Returns this member's observer, and gets a new one if the world's listener has changed. */
+  /**
+   * Returns this member's observer. If the world's listener has changed, the new listener is first
+   * asked for an observer.
+   */
   private NodeObserver currentObserver() {
     WorldListener present = boot.machine().world().listener();
     if (present != lastListener) {

@@ -40,7 +40,7 @@ public interface WorldListener {
   // --- machines
 
   /**
-   * A member starts, or reports its first decision to this listener.
+   * Called when a member starts, and again before this listener gets the member's first decision.
    *
    * @return an observer for the member's decisions
    */
@@ -62,7 +62,7 @@ public interface WorldListener {
   /**
    * A client sends a request to a member.
    *
-   * @return the handle to pass to {@link #answered}
+   * @return the value to pass to {@link #answered}
    */
   default Recording.@Nullable Operation asked(Machine machine, int bytes) {
     return null;

@@ -26,9 +26,10 @@ import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the full-stack simulator for a picture, in which each machine has a lane. All
- * activity on a machine at one instant is one step, except that each arriving message begins a new
- * step. If an actor handles a message at a later instant, the handling is a separate step.
+ * Records a run of the full-stack simulator for a picture, which is a diagram with one lane
+ * (timeline) for each machine. All activity on a machine at one instant is one step, except that
+ * each arriving message begins a new step. If an actor handles a message later than it arrived, the
+ * handling is a separate step.
  *
  * <p>A machine may run members of several groups, but its lane shows only the state of the group
  * that started first. Other groups appear only in the text of the steps.
@@ -217,7 +218,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   public void delivered(Flight flight) {
     Message waited = waiting.remove(flight);
     Message message = waited == null ? flights.remove(flight) : waited;
-    if (message != null) { // else it was under way before the recording began
+    if (message != null) { // null if it was sent before the recording began
       step(lane(flight.to()).number, Sort.MESSAGE, "", message);
     }
   }

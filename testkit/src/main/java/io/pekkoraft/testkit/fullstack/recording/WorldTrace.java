@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The most recent events, for reports, and a hash that is equal for two runs of one seed. */
+/**
+ * Keeps the most recent events of a simulation for failure reports. It also computes a hash of the
+ * run, which is equal for two runs with the same seed.
+ */
 public final class WorldTrace {
   private static final int LINES = 400;
 

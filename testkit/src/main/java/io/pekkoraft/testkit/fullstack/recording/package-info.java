@@ -1,4 +1,7 @@
-/** Records a run of whole actor systems: the trace for reports, and the steps of a picture. */
+/**
+ * Records a simulated run of whole actor systems. It produces the trace for failure reports, and
+ * the steps that the HTML diagram of the run shows.
+ */
 @InternalApi
 @NullMarked
 package io.pekkoraft.testkit.fullstack.recording;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is
- * never zeroed or reverted to its old contents: at the end of the log, that cannot be told apart
- * from a write that never reached the disk (see {@code docs/format.md}).
+ * never zeroed or reverted to its old contents. At the end of the log, such damage would look
+ * exactly like a write that never reached the disk (see {@code docs/format.md}).
  */
 public final class DiskDamage {
   private static final int SECTOR = 512;

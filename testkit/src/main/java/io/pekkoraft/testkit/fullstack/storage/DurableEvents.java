@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's data in the write-ahead log and the snapshot store. Events are sorted by sequence
- * number, because the write-ahead log sometimes copies old events to its end.
+ * number, because the write-ahead log sometimes copies old events to its end, so their order on
+ * disk can differ.
  *
  * @param snapshot the snapshot from which recovery starts, or null
  * @param replaced the sequence number of that snapshot, or 0 if there is none
@@ -42,7 +43,7 @@ public record DurableEvents(
   }
 
   /**
-   * Reads the events from damaged files, including those after the damage.
+   * Reads the events from damaged files, including the events that follow the damaged place.
    *
    * @return null if nothing can be read
    */
@@ -115,7 +116,10 @@ public record DurableEvents(
     return events.isEmpty() ? replaced : events.lastKey();
   }
 
-  /** Returns whether the events have no gap, and reach at least as far as {@code before}. */
+  /**
+   * Returns whether the sequence numbers of the events have no gap, and reach at least as far as
+   * those in {@code before}.
+   */
   public boolean comprises(DurableEvents before) {
     return events.size() == lastSequenceNr() - replaced
         && lastSequenceNr() >= before.lastSequenceNr();

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log that a member would recover if only its flushed data survived. It is read from the bytes
- * on the disk, by the rules of recovery.
+ * on the disk, by the same rules that a member follows at a restart.
  *
  * @param founded whether a log exists at all
  * @param entries the entries by index
  * @param snapshot the newest snapshot, or null
  * @param state identifies the state in the snapshot's file; null if there is no such file
  * @param truncations the log truncations, except those in batches that also changed the term
- * @param holes descriptions of the entries that do not follow their predecessors
+ * @param holes descriptions of the entries whose index or hash does not match the preceding entry
  */
 public record DurableLog(
     boolean founded,
@@ -46,7 +46,10 @@ public record DurableLog(
     List<Truncation> truncations,
     List<String> holes)
     implements LogView {
-  /** The last index that a state includes, and a hash of all commands up to that index. */
+  /**
+   * Identifies a state by the index of the last applied command, and a hash of all commands up to
+   * that index.
+   */
   public record StateMark(long index, long chain) {
     /** Marks a snapshot file that is corrupt or missing because of injected damage. */
     static final StateMark DAMAGED = new StateMark(-1, -1);
@@ -54,11 +57,12 @@ public record DurableLog(
 
   /**
    * @param first the first entry that was removed
-   * @param replacement the first entry of the batch that removed it; null if it has none
+   * @param replacement the first entry of the batch that truncated the log; null if that batch has
+   *     no entries
    */
   public record Truncation(LogPosition first, @Nullable LogEntry replacement) {}
 
-  /** Returns whether the snapshot file is damaged, so that a member must refuse to restore it. */
+  /** Returns whether the snapshot file is damaged. A member must refuse to restore such a file. */
   public boolean isStateDamaged() {
     return StateMark.DAMAGED.equals(state);
   }
@@ -100,7 +104,10 @@ public record DurableLog(
     }
   }
 
-  /** Returns a placeholder for an unreadable log, which the checks report as a hole. */
+  /**
+   * Returns a placeholder for an unreadable log. It has an item in {@code holes}, so the checks
+   * report it.
+   */
   public static DurableLog unreadable() {
     return new DurableLog(
         true,

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * durable. They differ by the unflushed changes.
  */
 public final class SimulatedDirectory {
-  /** Kinds of calls that change something. */
+  /** The kinds of calls that modify the directory or its files. */
   public enum Call {
     CREATE,
     WRITE,
@@ -57,7 +57,7 @@ public final class SimulatedDirectory {
   public interface Change {
     void happen() throws IOException;
 
-    /** Fails a flush, so that its data never becomes durable. */
+    /** Makes a flush fail, so that its data never becomes durable. */
     default void fail() {}
 
     /** Returns the number of bytes by which the files grow. */
@@ -65,7 +65,10 @@ public final class SimulatedDirectory {
       return 0;
     }
 
-    /** Returns the number of written bytes, including those that overwrite others. */
+    /**
+     * Returns the number of bytes that the call writes, including those that overwrite existing
+     * data.
+     */
     default long written() {
       return 0;
     }
@@ -117,7 +120,7 @@ public final class SimulatedDirectory {
    * Simulates a power loss.
    *
    * @param loses whether unflushed changes may be lost
-   * @return the numbers of lost and of surviving unflushed changes
+   * @return two counts: the unflushed changes that were lost, and those that survived
    */
   public int[] losePower(SplittableRandom random, boolean loses) {
     int pieces = disk.pendingPieces();
