@@ -77,8 +77,9 @@ class DiscoveryTest {
   }
 
   /**
-   * Only the leader can refuse a join, but a duplicate of the leader never contacts it, because
-   * they share an id. So address discovery has to detect the duplicate.
+   * The duplicate is a second process with the leader's node id. Only the leader can refuse a join,
+   * but a process never contacts a member with its own id. So address discovery has to detect the
+   * duplicate.
    */
   @Test
   void a_duplicate_of_the_leader_is_refused_even_after_it_has_begun_to_rejoin() {

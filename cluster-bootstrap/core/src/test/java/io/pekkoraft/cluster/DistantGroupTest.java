@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a remote client, which runs in a process without a member, on virtual time. */
+/** Tests a remote client on virtual time. Such a client runs in a process without a member. */
 @Tag("slow")
 class DistantGroupTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -189,7 +189,7 @@ class DistantGroupTest {
       DistantGroup client = client(cluster, "g", "a");
       assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
       if (missesTheMove) {
-        cluster.pause("g"); // so that only removed members can say where the group is
+        cluster.pause("g"); // the client will then know only members that have been removed
       }
       newcomers.forEach(cluster::start);
       replaceFoundersBy(cluster, newcomers);
@@ -203,7 +203,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void a_single_idle_client_follows_when_all_members_are_replaced_at_once() {
+  void a_single_idle_client_follows_the_group_when_all_members_are_replaced_at_once() {
     List<String> newcomers = List.of("d", "e", "f");
     try (ApplicationCluster cluster = withNewcomers(newcomers)) {
       DistantGroup client = client(cluster, "g", "a");
@@ -219,7 +219,8 @@ class DistantGroupTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void many_idle_clients_follow_when_the_members_are_replaced_one_by_one(boolean goSilent) {
+  void many_idle_clients_follow_the_group_when_the_members_are_replaced_one_by_one(
+      boolean goSilent) {
     List<String> newcomers = List.of("d", "e", "f");
     try (ApplicationCluster cluster = withNewcomers(newcomers)) {
       List<DistantGroup> clients =
@@ -239,7 +240,7 @@ class DistantGroupTest {
         cluster.elapse(Duration.ofSeconds(2));
       }
       assertThat(cluster.now().minus(begin))
-          .as("within one idle poll interval")
+          .as("all members are replaced between two polls of an idle client")
           .isLessThan(SOON.plusSeconds(5));
       for (DistantGroup client : clients) {
         assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
@@ -453,7 +454,10 @@ class DistantGroupTest {
             atB.tell(new ClientEnvelope(a, 5, true, 7, null));
             return true;
           });
-      cluster.await("its version", SOON, () -> heard.stream().anyMatch(said -> said.client() == 5));
+      cluster.await(
+          "b replies with its protocol version",
+          SOON,
+          () -> heard.stream().anyMatch(said -> said.client() == 5));
       assertThat(heard)
           .contains(
               new ClientEnvelope(

@@ -78,13 +78,13 @@ class FirstStartTest {
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       PekkoRaft.get(systems.start("a", "pekko.loglevel = INFO")).start("counter", new Counter());
-      Systems.await("a finds nobody at b's port", () -> logged("Connection refused"));
+      Systems.await("node a fails to connect to b's port", () -> logged("Connection refused"));
       RaftMember b =
           PekkoRaft.get(systems.start("b", "pekko.loglevel = INFO"))
               .start("counter", new Counter());
       assertThat(Systems.count(b, "one")).isEqualTo(1);
       assertThat(logged("Pekko Cluster not in use")).isTrue();
-      // The warnings of pekko-raft itself depend on timing.
+      // Ignores the warnings of pekko-raft itself, because they depend on timing.
       log.removeIf(event -> event.getLoggerName().startsWith("io.pekkoraft"));
       assertThat(warnings()).isEmpty();
     }
@@ -139,7 +139,7 @@ class FirstStartTest {
 
   private record Question() {}
 
-  /** Only Java serialization could send this enum, and Pekko disables it. */
+  /** Only Java serialization could send this enum, but Java serialization is off by default. */
   private enum Command {
     STOP
   }

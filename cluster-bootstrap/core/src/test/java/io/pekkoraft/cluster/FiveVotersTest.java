@@ -20,7 +20,7 @@ class FiveVotersTest {
   }
 
   @Test
-  void voters_that_lose_their_disks_together_vote_again() {
+  void voters_that_lose_their_disks_together_become_voters_again() {
     try (OperatedGroup group = new OperatedGroup(5, "pekko-raft.autopilot.replace-after = 5 s")) {
       group.form("a", "b", "c", "d", "e");
       group.lead("a", "a", "b", "c", "d", "e");

@@ -15,7 +15,10 @@ public final class FreePorts {
   private static final int COUNT = 20_000;
   private static final int EACH_PROCESS = 97;
 
-  /** The next offset to try. It depends on the process id, so that concurrent JVMs differ. */
+  /**
+   * The next port to try, as an offset from {@code FIRST}. The initial value depends on the process
+   * id, so that concurrent JVMs try different ports.
+   */
   private static int next = (int) (ProcessHandle.current().pid() * EACH_PROCESS % COUNT);
 
   private FreePorts() {}

@@ -95,7 +95,7 @@ class GroupLifecycleTest {
     assertThat(refusalToDelete(machine)).isEmpty();
   }
 
-  /** Writes, and returns how many commands the group had before. */
+  /** Commits a new command, and returns how many commands the group had counted before it. */
   private long count(String machine) {
     byte[] command = ("command " + ++commands).getBytes(UTF_8);
     long[] count = {0};
@@ -134,7 +134,7 @@ class GroupLifecycleTest {
     assertThat(health("a").alive()).isTrue();
     assertThat(health("a").ready()).isFalse();
     start("a");
-    group.cluster.crash("c"); // so that the majority needs a
+    group.cluster.crash("c"); // so that there is no majority without member a
 
     assertThat(count("a")).isEqualTo(2);
     assertThat(member("a").identity()).isEqualTo(old.identity());
@@ -212,7 +212,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_group_that_was_started_again_admits_a_newcomer() {
+  void a_group_that_was_stopped_and_started_again_admits_a_new_member() {
     group.form("a");
     stop("a");
     start("a");
@@ -307,9 +307,9 @@ class GroupLifecycleTest {
     assertThat(incarnation("c")).isEqualTo(incarnation);
   }
 
-  /** On a disk that ignores case, both names would stand for the same files. */
+  /** On a file system that ignores case, "Counter" and "counter" would name the same files. */
   @Test
-  void a_name_that_differs_from_a_group_only_in_case_is_not_deleted() {
+  void a_deletion_is_refused_if_the_name_differs_only_in_case_from_a_known_group() {
     group.form("a");
     assertThat(refusal("a", raft -> raft.delete("Counter", SOON)))
         .contains("OperatorException", "'counter'", "only in case");
@@ -320,7 +320,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_restarted_founder_cannot_delete_a_grown_group_even_if_it_now_lists_another_node() {
+  void a_restarted_founder_cannot_delete_a_group_that_has_grown_even_if_node_members_has_changed() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");
@@ -412,7 +412,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_member_that_was_deleted_while_cut_off_does_not_vote_as_the_old_one() {
+  void a_member_whose_data_was_deleted_while_it_was_cut_off_does_not_vote_under_its_old_identity() {
     group.form("a", "b", "c");
     group.lead("a", "a", "b", "c");
     group.cluster.isolate("b");
@@ -424,7 +424,9 @@ class GroupLifecycleTest {
     group.cluster.heal();
 
     group.elapse(10);
-    assertThat(group.status("b").leader()).as("b would lead without the command").isNull();
+    assertThat(group.status("b").leader())
+        .as("b must not be elected, because it lacks the command")
+        .isNull();
     group.cluster.start("a");
     group.awaitVoter("c");
     assertThat(count("c")).isEqualTo(2);
@@ -465,7 +467,9 @@ class GroupLifecycleTest {
 
       long found = count("a");
       boolean isWhole = incarnation("a") == incarnation;
-      assertThat(found).as("after %d calls", calls).isEqualTo(isWhole ? next : 0);
+      assertThat(found)
+          .as("the count after a power loss that follows %d disk operations", calls)
+          .isEqualTo(isWhole ? next : 0);
       next = found + 1;
       outcomes.add(isWhole);
       group.elapse(1);

@@ -56,7 +56,7 @@ class HealthTest {
 
       systems.kill("b");
       systems.kill("c");
-      Systems.await("a finds itself alone", () -> !health(a).ready());
+      Systems.await("node a notices that it has lost the majority", () -> !health(a).ready());
       assertThat(health(a).reason()).startsWith("counter: ");
     }
   }

@@ -41,7 +41,7 @@ class IncludedCheckTest {
   }
 
   @Test
-  void one_node_of_three_is_alive_but_not_ready() throws Exception {
+  void a_node_is_alive_but_not_ready_while_the_other_two_have_not_started() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       HealthChecks checks = checks(systems.start("a", CLUSTER + CHECKS + ".check-timeout = 30 s"));
       assertThat(checks.alive().toCompletableFuture().join()).isTrue();
@@ -51,7 +51,7 @@ class IncludedCheckTest {
   }
 
   @Test
-  void both_includes_register_the_same_checks() {
+  void the_journal_and_cluster_configuration_files_register_the_same_checks() {
     assertThat(ConfigFactory.parseResources("pekko-raft-journal.conf").getConfig(CHECKS))
         .isEqualTo(ConfigFactory.parseString(CLUSTER).getConfig(CHECKS));
   }

@@ -122,7 +122,10 @@ class JoiningTest {
     assertThat(voters(cluster, name)).as("voters according to " + name).containsExactly(voters);
   }
 
-  /** Retries the command until it is committed, and returns the count. Duplicates count once. */
+  /**
+   * Retries the command until it is committed, and returns the count. A command that is sent twice
+   * counts once.
+   */
   private static long count(ApplicationCluster cluster, String name, String command) {
     for (int i = 0; i < 200; i++) {
       Outcome outcome = ask(cluster, name, member -> member.propose(command.getBytes(UTF_8), SOON));
@@ -153,7 +156,7 @@ class JoiningTest {
       assertThat(count(cluster, "a", "one")).isEqualTo(1);
       assertThat(count(cluster, "d", "two")).isEqualTo(2);
 
-      // All start again, with the configurations that they had.
+      // All processes restart with unchanged settings.
       for (String name : cluster.names()) {
         cluster.crash(name);
       }
@@ -169,7 +172,7 @@ class JoiningTest {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(7).start()) {
       NodeId d = NodeId.of("d");
-      // Prolongs the joint configuration.
+      // Delayed replies keep the joint configuration in force for longer.
       cluster.delay(PeerMessage.AppendReply.class, Duration.ofMillis(50));
       for (int i = 0; i < 20_000 && !status(cluster, "d").configuration().isJoint(); i++) {
         cluster.elapse(Duration.ofMillis(1));
@@ -177,7 +180,7 @@ class JoiningTest {
       cluster.isolate("d");
       awaitVoters(cluster, "a", "a", "b", "c", "d");
       assertThat(status(cluster, "d").configuration().isJoint())
-          .as("d has not seen its promotion complete")
+          .as("d has not seen the completion of its promotion")
           .isTrue();
       assertThat(
               change(
@@ -383,7 +386,7 @@ class JoiningTest {
         assertThat(members(cluster, "a", "counter").describe()).isEqualTo("a, b");
       }
       assertThat(member(cluster, "c").whyNotStarted()).contains("pekko-raft.node.join = true");
-      assertThat(logged.list).hasSizeLessThanOrEqualTo(2); // a and b, once each
+      assertThat(logged.list).hasSizeLessThanOrEqualTo(2); // a and b log one line each
       assertThat(logged.list).allMatch(line -> line.getLevel() == Level.INFO);
     } finally {
       formation.detachAppender(logged);

@@ -18,10 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application with many groups can use a leader's lease without configuring sleep. */
+/**
+ * In an application with many groups, idle groups sleep by default: they send no heartbeats, so the
+ * leader's lease runs out. The application must still be able to use the lease.
+ */
 @Tag("slow")
 final class LeaseAfterSleepTest {
-  /** Long enough that a busy machine does not cause the lease to expire. */
+  /** This timeout is so long that the lease does not expire merely because the machine is busy. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
   private final Map<String, Long> asleepSince = new ConcurrentHashMap<>();

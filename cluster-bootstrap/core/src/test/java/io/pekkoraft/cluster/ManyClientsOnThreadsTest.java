@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the timers that remote clients share, on real threads. Node a runs the member, and node b
- * runs the clients.
+ * Tests the timers that remote clients share. The tests run on real threads. Node a runs the
+ * member, and node b runs the clients.
  */
 @Tag("slow")
 final class ManyClientsOnThreadsTest {
@@ -72,10 +72,13 @@ final class ManyClientsOnThreadsTest {
     return client.read(ALL, ReadConsistency.notBefore(1L << 40), Duration.ofMillis(millis));
   }
 
-  /** With the short election timeout, an idle client reduces its polling after 0.4 s. */
+  /**
+   * The election timeout is short, so that a client polls less often after only 0.4 s of idleness.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void clients_are_opened_used_and_closed_by_several_threads(boolean sleeps) throws Exception {
+  void every_request_completes_when_several_threads_open_use_and_close_clients(boolean sleeps)
+      throws Exception {
     ActorSystem<Void> system =
         startClients(
             "pekko-raft { election-timeout = 100 ms, heartbeat-interval = 20 ms }\n"
@@ -111,7 +114,7 @@ final class ManyClientsOnThreadsTest {
                   clients[at] = null;
                 }
               }
-              // Spreads the calls, so that some of them reach an idle client.
+              // Spreads the calls over time, so that some of them reach an idle client.
               Waiting.letPass(Duration.ofMillis(20));
             }
             Stream.of(clients).filter(client -> client != null).forEach(DistantGroup::close);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The log and the settings disagree about the address of a member. */
+/** Tests a member that has moved, so that the log and the settings disagree about its address. */
 @Tag("slow")
 class MovedMemberTest {
   private static final String AS_C = "pekko-raft.node.id = c\n";
@@ -22,7 +22,10 @@ class MovedMemberTest {
     group.close();
   }
 
-  /** c joins on its own machine, and its data directory is then copied to the machine d. */
+  /**
+   * Lets member c join on machine c. Then copies its data directory to machine d, and runs the
+   * member there.
+   */
   private void moveByCopy() {
     group.form("a", "b");
     group.start("c", JOIN + group.listing("a", "c"));

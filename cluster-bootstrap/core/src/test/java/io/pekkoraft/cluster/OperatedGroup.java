@@ -62,7 +62,8 @@ public final class OperatedGroup implements AutoCloseable {
   /**
    * Returns the setting {@code pekko-raft.node.members}.
    *
-   * @param members each as {@code id}, or as {@code id@machine} if the machine has a different name
+   * @param members the members, each written as {@code id}, or as {@code id@machine} if the
+   *     machine's name differs from the id
    */
   public String listing(String... members) {
     return Stream.of(members)
@@ -95,7 +96,7 @@ public final class OperatedGroup implements AutoCloseable {
     cluster.start(machine);
   }
 
-  /** The application does not start the group in the new process. */
+  /** Restarts a machine's process, but does not start the group in the new process. */
   void restartWithoutGroup(String machine) {
     startsGroup = false;
     restart(machine);
@@ -158,7 +159,10 @@ public final class OperatedGroup implements AutoCloseable {
     return status(machine).configuration().describe();
   }
 
-  /** Waits for the given members, in the format of {@link Configuration#describe}. */
+  /**
+   * Waits until the machine's configuration has the given members, which are written in the format
+   * of {@link Configuration#describe}.
+   */
   void awaitMembers(String machine, String members) {
     await(machine + " has the members " + members, () -> members(machine).equals(members));
   }
@@ -182,8 +186,8 @@ public final class OperatedGroup implements AutoCloseable {
   }
 
   /**
-   * Waits for a condition. Unlike in {@code ApplicationCluster.await}, the condition may wait for
-   * replies from the processes.
+   * Waits for a condition. The condition may itself wait for replies from the processes, which
+   * {@code ApplicationCluster.await} does not allow.
    */
   public void await(String what, BooleanSupplier condition) {
     Duration end = cluster.now().plus(SOON);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a command that makes the state machine throw, in real actor systems. */
+/** Tests a command that makes the state machine throw. The members run in real actor systems. */
 @Tag("slow")
 class PoisonedCommandTest {
   @TempDir Path temp;
@@ -81,7 +81,7 @@ class PoisonedCommandTest {
 
   private void awaitAllStopped() {
     Systems.await(
-        "all have stopped applying, and somebody leads",
+        "all members have stopped applying, and there is a leader",
         () ->
             members.keySet().stream().allMatch(id -> status(id).stopped() != null)
                 && members.keySet().stream()
@@ -125,7 +125,7 @@ class PoisonedCommandTest {
 
       StoppedApplying stopped = status("a").stopped();
       Systems.await(
-          "it is skipped",
+          "the poisoned command is skipped",
           () ->
               stopped != null
                   && member("a")
@@ -139,7 +139,7 @@ class PoisonedCommandTest {
         assertThat(Systems.count(member, "two")).isEqualTo(2);
       }
       Systems.await(
-          "all apply",
+          "all members apply commands again",
           () -> members.keySet().stream().allMatch(id -> status(id).stopped() == null));
     }
   }

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** Both processes report a quarantine by Artery, until one of them has restarted. */
+/**
+ * When Artery in one process quarantines another process, both report the quarantine until one of
+ * them has restarted.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class QuarantineTest {
@@ -52,7 +55,9 @@ class QuarantineTest {
       String atB = systems.running("a").address() + " has quarantined this process";
 
       quarantine(systems.running("a"), systems.running("b"));
-      Systems.await("both founders say so", () -> why(a).contains(atA) && why(b).contains(atB));
+      Systems.await(
+          "both founders report the quarantine",
+          () -> why(a).contains(atA) && why(b).contains(atB));
       assertThat(a.whyNotStarted()).contains(atA).endsWith("restart that process");
       assertThat(b.whyNotStarted()).contains(atB).endsWith("restart this process");
       assertThat(logged())
@@ -69,7 +74,8 @@ class QuarantineTest {
 
       quarantine(systems.running("a"), systems.running("b"));
       Systems.await(
-          "both members say so", () -> reason(a).contains(atA) && reason(restarted).contains(atB));
+          "both members report the quarantine",
+          () -> reason(a).contains(atA) && reason(restarted).contains(atB));
       assertThat(a.whyNotStarted()).isEmpty();
 
       systems.shutDown("c");

@@ -62,7 +62,7 @@ class RaftMetricsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"at-once", "when-used"})
-  void a_coordination_group_that_runs_already_is_measured(String start) {
+  void a_coordination_group_that_started_before_the_metrics_were_bound_is_measured(String start) {
     MeterRegistry registry = new SimpleMeterRegistry();
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> system = systems.start("a", "pekko-raft.coordination.start = " + start);
@@ -93,7 +93,7 @@ class RaftMetricsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1 hour", "999 ms", "hourly"})
-  void a_wrong_interval_of_fetched_backups_is_refused(String value) {
+  void an_invalid_value_of_backup_fetched_every_is_refused(String value) {
     String key = "pekko-raft.backup.fetched-every";
     assertThatThrownBy(
             () -> FetchedBackups.interval(ConfigFactory.parseString(key + " = " + value)))

@@ -124,7 +124,7 @@ class RaftTracingTest {
     return within(span, process, RaftTracingTest::orders, ask);
   }
 
-  /** Sends a request from a process within an application span, and returns the answer. */
+  /** Sends a request from the process while the given span is current, and returns the answer. */
   private <T, C> T within(
       Span span,
       String process,
@@ -140,7 +140,7 @@ class RaftTracingTest {
               return begun;
             });
     T answered = cluster.await("an answer", SOON.plusSeconds(1), answer);
-    cluster.elapse(Duration.ofSeconds(1)); // the leader may end its work after the answer
+    cluster.elapse(Duration.ofSeconds(1)); // the leader's span may end after the answer arrives
     return answered;
   }
 
@@ -178,7 +178,7 @@ class RaftTracingTest {
   }
 
   @Test
-  void a_command_of_a_follower_is_one_trace_across_members() {
+  void a_command_proposed_at_a_follower_produces_one_trace_across_the_members() {
     String follower = follower();
     within(tracer.spanBuilder("buy").startSpan(), follower, RaftTracingTest::propose);
     assertThat(trace())

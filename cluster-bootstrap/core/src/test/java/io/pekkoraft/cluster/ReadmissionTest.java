@@ -130,7 +130,10 @@ class ReadmissionTest {
     }
   }
 
-  /** Crashes another member, and asserts that the readmitted member has all acknowledged writes. */
+  /**
+   * Crashes the member {@code gone}, and asserts that the readmitted member {@code back} has all
+   * acknowledged writes.
+   */
   private static void assertCommitsWithout(ApplicationCluster cluster, String gone, String back) {
     cluster.crash(gone);
     assertThat(count(cluster, back, "counter", "three")).isEqualTo(3);
@@ -153,15 +156,19 @@ class ReadmissionTest {
     }
   }
 
-  /** Otherwise a rolling restart would stop the next member, and leave only one voter. */
+  /**
+   * If the member reported readiness earlier, a rolling restart would stop the next member and
+   * leave only one voter.
+   */
   @Test
-  void a_member_that_comes_back_is_not_ready_before_it_votes() {
+  void a_member_that_comes_back_is_not_ready_before_it_is_a_voter() {
     try (ApplicationCluster cluster = cluster(1)) {
       assertThat(count(cluster, "c", "counter", "one")).isEqualTo(1);
       cluster.crash("c");
       cluster.machine("c").disk().wipe();
       cluster.start("c");
-      cluster.delay(AppendReply.class, Duration.ofMillis(200)); // c catches up long before it votes
+      cluster.delay(
+          AppendReply.class, Duration.ofMillis(200)); // c is promoted long after it catches up
       RaftStatus status = status(cluster, "c", "counter");
       for (int i = 0; i < 2_000 && !RaftHealth.of(status).ready(); i++) {
         cluster.elapse(Duration.ofMillis(10));
@@ -361,7 +368,8 @@ class ReadmissionTest {
     Configuration wanted = change.apply(present);
     MembershipOutcome outcome =
         ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
-    if (outcome instanceof MembershipOutcome.Unknown) { // a leader that is demoted hands over first
+    if (outcome
+        instanceof MembershipOutcome.Unknown) { // a leader steps down before its own demotion
       outcome = ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
     }
     assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
@@ -414,7 +422,9 @@ class ReadmissionTest {
       for (int i = 0; i < 1000 && members(cluster, "a").contains("c"); i++) {
         cluster.elapse(Duration.ofMillis(10));
       }
-      assertThat(members(cluster, "a")).as("the old one is removed").isEqualTo("a, b");
+      assertThat(members(cluster, "a"))
+          .as("c has a new incarnation, and the old one is removed")
+          .isEqualTo("a, b");
       cluster.crash("c");
       cluster.machine("c").disk().wipe();
       cluster.start("c");
@@ -430,7 +440,9 @@ class ReadmissionTest {
     for (int i = 0; i < 1000 && members(cluster, "a").contains("c"); i++) {
       cluster.elapse(Duration.ofMillis(10));
     }
-    assertThat(members(cluster, "a")).as("the old one is removed").isEqualTo("a, b");
+    assertThat(members(cluster, "a"))
+        .as("c has a new incarnation, and the old one is removed")
+        .isEqualTo("a, b");
     String leader = member(cluster, "a", "counter").leadership() == null ? "b" : "a";
     cluster.crash(leader);
     cluster.start(leader);

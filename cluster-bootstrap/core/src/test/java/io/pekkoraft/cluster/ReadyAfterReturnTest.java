@@ -7,12 +7,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member that has lost its disk is not ready before it votes again. */
+/** A member that has lost its disk is not ready until it is a voter again. */
 @Tag("slow")
 class ReadyAfterReturnTest {
 
   @Test
-  void a_rejoining_member_stays_unready_across_a_restart_until_it_votes() {
+  void a_rejoining_member_is_not_ready_until_it_is_a_voter_even_if_it_restarts() {
     try (OperatedGroup group = new OperatedGroup(3, "pekko-raft.autopilot.promote-after = 8 s")) {
       group.form("a", "b", "c");
       group.restartOnEmptyDisk("c");

@@ -45,7 +45,7 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void readiness_needs_one_group_at_first_and_all_stored_groups_after_a_restart() {
+  void a_new_process_is_ready_with_one_group_and_a_restarted_one_only_with_all_its_stored_groups() {
     assertThat(health("a").ready()).isFalse();
     assertThat(health("a").alive()).isTrue();
     assertThat(health("a").reason()).contains("has not started a group");
@@ -67,7 +67,7 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void a_member_waits_for_a_required_group_that_its_disk_does_not_hold_yet() {
+  void a_process_is_not_ready_without_a_required_group_even_if_the_group_is_not_on_its_disk_yet() {
     start("orders", "a", "b");
     cluster.configure("a", "pekko-raft.node.required-groups = [orders, stock]");
     restart("a");
@@ -80,7 +80,7 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void a_health_check_starts_the_coordination_group_of_an_earlier_run() {
+  void a_health_check_starts_the_coordination_group_if_an_earlier_run_used_it() {
     cluster.names().forEach(name -> cluster.on(name, system -> PekkoRaft.get(system).session()));
     start("orders", "a", "b");
 

@@ -11,8 +11,9 @@ import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The releases, oldest first. Each has a directory of baselines, which never change; see "What
- * users rely on" in CONTRIBUTING.md.
+ * The releases, oldest first. Each has a directory of baselines, which are files that record the
+ * release's interfaces and data formats for the compatibility tests. Baselines never change; see
+ * "What users rely on" in CONTRIBUTING.md.
  */
 public enum Release {
   V0_1_0("de3b604"),
@@ -46,7 +47,7 @@ public enum Release {
     return Checkout.file(BASELINES).resolve(toString());
   }
 
-  /** Unpacks a zip file of the baselines. */
+  /** Unpacks a zip file from this release's directory of baselines. */
   public void unpack(String archive, Path into) throws IOException {
     try (var zip = new ZipInputStream(Files.newInputStream(baselines().resolve(archive)))) {
       for (@Nullable ZipEntry entry = zip.getNextEntry();

@@ -72,7 +72,9 @@ class RemovedMemberTest {
       cluster.crash("b");
       cluster.start("b");
       cluster.elapse(SOON);
-      assertThat(nodesConnectingToC(cluster)).as("though the settings still list it").isEmpty();
+      assertThat(nodesConnectingToC(cluster))
+          .as("no node connects to c, although the settings still list it")
+          .isEmpty();
     }
   }
 }

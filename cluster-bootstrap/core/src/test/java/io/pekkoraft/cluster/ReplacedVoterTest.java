@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A group grows from one founder to three voters and two standbys. Then its leader c is cut off,
- * and the standby d replaces it.
+ * and the standby d replaces c as a voter.
  */
 @Tag("slow")
 class ReplacedVoterTest {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 public class RestoredMemberTest {
   /**
-   * Keeps the leader stable, because only the leader that received the member's acknowledgements
-   * can detect that entries are missing.
+   * The long election timeout prevents a change of leader. Only the leader that received the
+   * member's acknowledgements can detect that the copy lacks entries.
    */
   private static final String ONE_LEADER =
       "pekko-raft { election-timeout = 3s, node.readmission = by-operator }";
@@ -48,7 +48,7 @@ public class RestoredMemberTest {
       }
       long index = a.status().toCompletableFuture().join().commitIndex();
       Systems.await(
-          "the follower acknowledges all",
+          "the follower acknowledges all entries",
           () -> again.status().toCompletableFuture().join().commitIndex() >= index);
       systems.kill(follower);
       Files.move(systems.data(follower), temp.resolve("newest"));

@@ -50,7 +50,7 @@ class RollingRestartTest {
         systems.shutDown(id);
         start(systems, id, "");
         String present = "after " + id;
-        Systems.count(member(id), present); // it is back and has a leader
+        Systems.count(member(id), present); // waits until the restarted member has a leader
         committed.add(present);
       }
       goOn.set(false);
@@ -71,7 +71,7 @@ class RollingRestartTest {
           "pekko-raft { election-timeout = 3 s, heartbeat-interval = 100 ms }\n"
               + "pekko.coordinated-shutdown.default-phase-timeout = 60 s";
       IDS.forEach(id -> start(systems, id, patient));
-      Systems.await("somebody leads", () -> leader(IDS) != null);
+      Systems.await("one member leads", () -> leader(IDS) != null);
       String first = IDS.stream().filter(id -> member(id).leadership() != null).findFirst().get();
       List<String> others = IDS.stream().filter(id -> !id.equals(first)).toList();
 

@@ -75,7 +75,7 @@ class SenderIdentityTest {
       Systems.count(counter, "first");
       ActorSystem<Void> client =
           systems.start("client", tcp + "pekko-raft.node { id = \"\", data-dir = \"\" }");
-      PekkoRaft.get(client).session(); // its pings connect the two
+      PekkoRaft.get(client).session(); // the session's pings connect the client to a
 
       String atA = "pekko://" + Systems.NAME + "@127.0.0.1:" + systems.port("a");
       Transport transport = Transport.of(client);

@@ -48,7 +48,7 @@ class SharedLogBudgetTest {
       process.cluster.on("a", system -> PekkoRaft.get(system).start(group, new Counter()));
     }
     for (String group : groups) {
-      process.await(group + " is led", () -> ask(group, RaftMember::status).leader() != null);
+      process.await(group + " has a leader", () -> ask(group, RaftMember::status).leader() != null);
     }
   }
 
@@ -102,7 +102,8 @@ class SharedLogBudgetTest {
     process.cluster.on(
         "a", system -> PekkoRaft.get(system).start("stuck", new CounterWithoutSnapshots()));
     start(List.of("busy"));
-    process.await("stuck is led", () -> ask("stuck", RaftMember::status).leader() != null);
+    process.await(
+        "the group 'stuck' has a leader", () -> ask("stuck", RaftMember::status).leader() != null);
     process.await(
         "the log is full",
         () ->
@@ -117,7 +118,7 @@ class SharedLogBudgetTest {
   }
 
   @Test
-  void the_largest_size_means_no_limit() {
+  void the_largest_value_of_retained_log_bytes_means_no_limit() {
     process.close();
     process = new OperatedGroup(1, "pekko-raft.retained-log-bytes = " + Long.MAX_VALUE);
     process.form("a");
@@ -129,7 +130,8 @@ class SharedLogBudgetTest {
   private static final class CounterWithoutSnapshots extends Counter {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
-      throw new SnapshotLaterException("no snapshot"); // a failure would move the log to disk
+      throw new SnapshotLaterException(
+          "no snapshot"); // any other exception would move the log to disk
     }
   }
 }

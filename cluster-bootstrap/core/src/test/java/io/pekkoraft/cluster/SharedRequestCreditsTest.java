@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The members of a process share {@code pekko-raft.total-max-requests}. */
+/**
+ * The members of a process share the limit {@code pekko-raft.total-max-requests}. Each pending
+ * request takes one credit from that total.
+ */
 @ExtendWith(QuietLog.class)
 class SharedRequestCreditsTest {
   private static final Duration WAIT = Duration.ofSeconds(20);
@@ -76,7 +79,7 @@ class SharedRequestCreditsTest {
   }
 
   @Test
-  void credits_return_at_the_deadline_and_when_a_member_stops() {
+  void credits_are_freed_when_requests_time_out_and_when_a_member_stops() {
     start("first", "second");
     assertThat(fill("first")).isEqualTo(10);
     process.elapse(21);
@@ -87,7 +90,7 @@ class SharedRequestCreditsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "many"})
-  void a_wrong_total_is_refused_with_its_key(String total) {
+  void an_invalid_total_is_refused_with_a_message_that_names_the_setting(String total) {
     assertThatThrownBy(
             () ->
                 RequestCredits.from(

@@ -54,7 +54,7 @@ class SimulatedGroupsTest {
   }
 
   @Test
-  void a_report_says_to_which_group_a_message_belongs() {
+  void the_report_of_the_test_kit_names_the_group_of_each_message() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(
                 system -> {

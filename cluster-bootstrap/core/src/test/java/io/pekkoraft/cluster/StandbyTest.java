@@ -49,7 +49,7 @@ class StandbyTest {
   }
 
   @Test
-  void a_readmission_does_not_use_up_the_standby() {
+  void the_standby_is_not_promoted_during_a_short_readmission() {
     group.elapse(7);
     group.cluster.calm();
     group.awaitVoter("c");
@@ -57,7 +57,7 @@ class StandbyTest {
   }
 
   @Test
-  void after_a_long_readmission_the_standby_votes_and_the_returned_member_stands_by() {
+  void after_a_long_readmission_the_standby_is_a_voter_and_the_returned_member_is_the_standby() {
     group.awaitMembers("a", REPLACED);
     assertThatCBecomesTheStandby();
 
@@ -82,7 +82,7 @@ class StandbyTest {
 
   @ParameterizedTest
   @MethodSource("events")
-  void the_returned_member_stands_by_whatever_happens_before_it_has_caught_up(
+  void the_returned_member_becomes_the_standby_despite_any_event_while_it_catches_up(
       Consumer<OperatedGroup> event) {
     group.awaitMembers("a", REPLACED);
     event.accept(group);

@@ -46,7 +46,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void using_the_local_journal_by_default_causes_a_warning_in_a_distributed_application() {
+  void the_local_journal_as_the_default_plugin_causes_a_warning_in_a_distributed_application() {
     start(DEFAULT_JOURNAL);
     assertThat(warnings("pekko.persistence.journal.plugin"))
         .singleElement()
@@ -55,7 +55,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void using_the_local_journal_by_default_causes_no_warning_in_a_single_process() {
+  void the_local_journal_as_the_default_plugin_causes_no_warning_in_a_single_process() {
     String settings = DEFAULT_JOURNAL + "pekko.actor.provider = local";
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(settings)));
     try {
@@ -91,7 +91,8 @@ class StartupWarningsTest {
   }
 
   /**
-   * Loads the text like an {@code application.conf}, so that Pekko's substitutions use its values.
+   * Loads the text like an {@code application.conf}, so that the substitutions in Pekko's reference
+   * configuration take their values from the text.
    */
   private static Config load(String application) {
     return ConfigFactory.load(ConfigFactory.parseString(application));

@@ -8,7 +8,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
-/** The tests of this module run without the jars of the journal and the server. */
+/**
+ * Tests the errors for a system service that cannot be loaded. The journal is such a service here,
+ * because the tests of this module run without the jars of the journal and the server.
+ */
 class SystemServicesTest {
 
   private static void start(String settings) {

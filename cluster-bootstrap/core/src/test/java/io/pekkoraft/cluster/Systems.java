@@ -39,7 +39,7 @@ public final class Systems implements AutoCloseable {
   private final Map<String, ActorSystem<Void>> running = new LinkedHashMap<>();
 
   /**
-   * @param directory where each process gets its data directory
+   * @param directory the parent of the processes' data directories
    */
   public Systems(Path directory, String... ids) {
     this.directory = directory;
@@ -96,7 +96,9 @@ public final class Systems implements AutoCloseable {
         () -> group.status().toCompletableFuture().join().configuration().isVoter(NodeId.of(id)));
   }
 
-  /** Returns settings for Pekko Cluster with short intervals and all processes as seed nodes. */
+  /**
+   * Returns settings for Pekko Cluster that use short intervals and make all processes seed nodes.
+   */
   String clusterSeeds() {
     String seeds =
         ports.values().stream()
@@ -136,7 +138,10 @@ public final class Systems implements AutoCloseable {
     return start(name, id, port(id), more);
   }
 
-  /** Saves the seconds for which a restored or recovered node would wait for the others. */
+  /**
+   * Deletes the file that marks a data directory as restored or recovered. With that file, the node
+   * would spend several seconds at its start waiting for the other nodes.
+   */
   private void skipRestoreCheck(String id) {
     boolean unused = data(id).resolve(RestoreMark.NAME).toFile().delete();
   }
@@ -220,7 +225,10 @@ public final class Systems implements AutoCloseable {
 
   // --- client operations
 
-  /** Retries the command until it is committed, and returns the count. Duplicates count once. */
+  /**
+   * Retries the command until it is committed, and returns the count. A command that is sent twice
+   * counts once.
+   */
   public static long count(RaftGroup group, String command) {
     byte[] bytes = command.getBytes(StandardCharsets.UTF_8);
     Outcome outcome =

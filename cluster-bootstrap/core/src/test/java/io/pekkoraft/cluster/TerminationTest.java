@@ -12,7 +12,7 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application may start its next actor system as soon as the last one has terminated. */
+/** An application may start its next actor system as soon as the previous one has terminated. */
 class TerminationTest {
   @TempDir Path temp;
 
@@ -36,7 +36,7 @@ class TerminationTest {
           .whenTerminated()
           .onComplete(
               done -> seen.complete(whyNotFree(systems.data("a"))),
-              ExecutionContexts.fromExecutor(Runnable::run)); // before any other thread
+              ExecutionContexts.fromExecutor(Runnable::run)); // runs on the terminating thread
       systems.kill("a");
       assertThat(seen.join()).isEmpty();
     }

@@ -87,7 +87,7 @@ class TlsTest {
           () -> areConnected(systems, "c", "a") || areConnected(systems, "c", "b"));
 
       systems.kill("c");
-      Systems.count(members.get(0), "without c"); // waits for a new leader if c was the leader
+      Systems.count(members.get(0), "without c"); // if c was the leader, waits for a new one
       long term = term(members.get(0));
       RaftMember foreign = start(systems, "c", "foreign");
       Systems.await("c wants votes", () -> role(foreign) == RaftStatus.Role.PRE_CANDIDATE);
@@ -153,7 +153,7 @@ class TlsTest {
   }
 
   @Test
-  void certificates_are_made_as_the_manual_says() throws Exception {
+  void members_connect_with_certificates_that_are_made_as_the_manual_says() throws Exception {
     String page = Files.readString(Checkout.file("docs/operations/secure.md"));
     int begin = page.indexOf("# Once.");
     String commands = page.substring(begin, page.indexOf("```", begin));
@@ -175,7 +175,7 @@ class TlsTest {
   }
 
   @Test
-  void a_shared_certificate_works_and_a_certificate_for_another_host_falls_back_to_artery()
+  void members_connect_directly_with_a_shared_certificate_but_use_artery_if_it_names_another_host()
       throws Exception {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", "shop");

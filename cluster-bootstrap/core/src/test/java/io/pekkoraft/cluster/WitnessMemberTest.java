@@ -100,7 +100,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void a_witness_joins_by_its_configuration_and_takes_no_requests() {
+  void a_node_that_is_configured_as_a_witness_joins_as_one_and_refuses_requests() {
     String witness =
         A_AND_B
             + ", { id = c, host = c, port = 2551 }]\n"

@@ -19,7 +19,7 @@ class WitnessStandbyTest {
     try (OperatedGroup group = new OperatedGroup(4, "pekko-raft.autopilot.replace-after = 5 s")) {
       group.form("a", "b", "c");
       group.start("d", JOIN + "pekko-raft.node.witness = true\n" + group.listing("a", "b", "d"));
-      group.await("d stands by", () -> group.status("a").configuration().learners().size() == 1);
+      group.await("d is a standby", () -> group.status("a").configuration().learners().size() == 1);
       group.lead("a", "a", "b", "c");
       group
           .cluster

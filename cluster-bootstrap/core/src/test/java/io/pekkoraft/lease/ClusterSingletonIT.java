@@ -30,7 +30,7 @@ class ClusterSingletonIT {
   @TempDir Path temp;
 
   @Test
-  void only_the_holder_of_the_lease_runs_and_another_takes_over_when_it_has_ended()
+  void only_the_lease_holder_runs_the_singleton_and_another_node_takes_over_when_the_holder_ends()
       throws Exception {
     try (StockSystems systems =
         StockSystems.start(

@@ -10,12 +10,13 @@ import org.apache.pekko.remote.PhiAccrualFailureDetector;
 
 /**
  * Pekko's failure detector, except that it suspects no node until the test causes a fault. On a
- * busy machine, the short times of {@link StockSystems} would otherwise down a node that starts.
+ * busy machine, the short timeouts of {@link StockSystems} would otherwise cause a node to be
+ * downed while it is starting.
  */
 public final class FaultDetector extends PhiAccrualFailureDetector {
   /**
-   * The actor systems in which a fault was caused. A detector can identify its system only by the
-   * event stream.
+   * The actor systems in which a fault was caused. Each is represented by its event stream, because
+   * a detector has no other reference to its system.
    */
   private static final Set<EventStream> WITH_FAULTS =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));

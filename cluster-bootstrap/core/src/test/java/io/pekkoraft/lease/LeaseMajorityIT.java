@@ -16,7 +16,7 @@ class LeaseMajorityIT {
         active-strategy = lease-majority
         lease-majority { lease-implementation = "pekko-raft.lease", acquire-lease-delay-for-minority = 1s }
       }
-      # Long enough for an election on a busy machine: without an answer this side ends too.
+      # Allows for an election on a busy machine: without an answer, the majority ends too.
       pekko-raft.lease.lease-operation-timeout = 10s
       """;
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of leases, on a group of three members in three systems that talk over Artery. */
+/**
+ * Checks the {@link LeaseContract} on a group of three members, whose actor systems communicate
+ * over Artery.
+ */
 @Tag("extended")
 @Tag("downing")
 class RaftLeaseContractIT extends LeaseContract {
@@ -47,7 +50,10 @@ class RaftLeaseContractIT extends LeaseContract {
     return HARNESS;
   }
 
-  /** Left is the first system, right the second; the third is never cut off. */
+  /**
+   * The left side is the first system, and the right side is the second. The third system is never
+   * cut off.
+   */
   private static final class Harness implements LeaseHarness {
     private final Set<Side> cutOff = EnumSet.noneOf(Side.class);
 

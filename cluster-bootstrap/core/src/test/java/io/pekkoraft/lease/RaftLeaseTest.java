@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the lease handles a session's replies in various orders. */
+/**
+ * Tests how {@link RaftLease} handles the replies of its coordination session when they arrive in
+ * various orders.
+ */
 @Tag("slow")
 class RaftLeaseTest {
   private static final String KEYS =
@@ -51,7 +54,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void a_grant_is_held_as_long_as_the_session_says_so() throws Exception {
+  void a_granted_lease_is_held_as_long_as_the_session_reports_it_as_valid() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     assertThat(lease.checkLease()).isFalse();
     Acquiring asked = session.grant(7);
@@ -122,7 +125,8 @@ class RaftLeaseTest {
   }
 
   @Test
-  void a_new_acquisition_cancels_the_automatic_release() throws Exception {
+  void a_new_acquisition_cancels_the_automatic_release_that_follows_an_unknown_outcome()
+      throws Exception {
     CompletableFuture<Boolean> first = acquire();
     CompletableFuture<Boolean> second = acquire();
     next(session.acquiring).answer().complete(new Acquired.Unknown("no leader is heard"));

@@ -35,7 +35,7 @@ final class ScriptedSession implements Session {
   static <T> T next(BlockingQueue<T> questions) throws InterruptedException {
     T next = questions.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     if (next == null) {
-      throw new AssertionError("the session is asked nothing");
+      throw new AssertionError("the session is still waiting for a request");
     }
     return next;
   }

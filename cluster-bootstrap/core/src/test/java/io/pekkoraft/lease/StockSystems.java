@@ -90,7 +90,7 @@ public final class StockSystems implements AutoCloseable {
               .withFallback(ConfigFactory.parseString(BASE))
               .withFallback(ConfigFactory.load());
       started.systems.add(ActorSystem.create(Behaviors.empty(), NAME, config.resolve()));
-      // One after the other, so that the order of their ages is known.
+      // The systems start one after the other, so that their order by age in the Cluster is known.
       started.untilAllAreUp();
     }
     IntStream.range(0, count).forEach(started::untilServed);
@@ -112,7 +112,8 @@ public final class StockSystems implements AutoCloseable {
 
   private void untilAllAreUp() {
     IntStream.range(0, systems.size())
-        .forEach(i -> until("all see all up", () -> membersUp(i) == systems.size()));
+        .forEach(
+            i -> until("every node sees all members as up", () -> membersUp(i) == systems.size()));
   }
 
   private static String own(int i, List<Integer> ports, Path directory) {
@@ -177,7 +178,7 @@ public final class StockSystems implements AutoCloseable {
     link(get(one), get(other), passes);
   }
 
-  /** Both systems need Artery's test mode. */
+  /** Cuts or restores the link between any two systems that run Artery in test mode. */
   public static void link(ActorSystem<?> one, ActorSystem<?> other, boolean passes) {
     ThrottlerTransportAdapter.ThrottleMode mode =
         passes

@@ -23,7 +23,8 @@ import org.apache.pekko.dispatch.ControlMessage;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * An actor that uses a random feature for each job, and records violations of Pekko's guarantees.
+ * An actor that uses a randomly chosen Pekko feature for each {@link Job} message, and records
+ * violations of Pekko's guarantees.
  */
 final class GeneratedActor {
   enum Feature {
@@ -140,7 +141,7 @@ final class GeneratedActor {
 
     Behavior<Object> start() {
       check(awaitsStart, "it restarted without a reason");
-      check(hasLease || !hasStarted, "it restarted in a pause");
+      check(hasLease || !hasStarted, "it restarted during a pause");
       awaitsStart = false;
       hasStarted = true;
       return receive();
@@ -156,7 +157,7 @@ final class GeneratedActor {
     }
 
     private Behavior<Object> onMessage(Object message) {
-      check(hasLease, message + " came in a pause");
+      check(hasLease, message + " arrived during a pause");
       Duration quiet = clock.get().minus(lastMessage);
       lastMessage = clock.get();
       if (message instanceof Job job) {

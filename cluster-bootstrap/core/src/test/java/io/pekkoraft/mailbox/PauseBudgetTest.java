@@ -45,7 +45,7 @@ class PauseBudgetTest {
   }
 
   @Test
-  void a_well_filled_heap_may_grow_by_half_of_its_free_part() {
+  void during_a_pause_a_nearly_full_heap_may_grow_by_half_of_its_free_space() {
     pauseWith(80);
     budget.onArrival();
     assertThat(isSpentWith(90)).isFalse();

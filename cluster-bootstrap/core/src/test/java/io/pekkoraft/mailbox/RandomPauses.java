@@ -17,14 +17,16 @@ import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * Generates an actor from each seed, pauses it at random points of virtual time, and checks Pekko's
- * guarantees. {@code -Draft.seed=S} replays one seed, and {@code -Draft.pause.seeds=N} runs more.
+ * Generates an actor from each seed, pauses it at random points of virtual time, and checks that
+ * Pekko's guarantees still hold. {@code -Draft.seed=S} replays one seed, and {@code
+ * -Draft.pause.seeds=N} sets the number of seeds.
  */
 public final class RandomPauses {
   /**
    * An actor that can be paused.
    *
-   * @param lease grants or ends the actor's lease; called inside its process
+   * @param lease grants or ends the actor's lease; must be called inside the actor's simulated
+   *     process
    */
   public record Pausable(ActorRef<Object> actor, Consumer<Boolean> lease) {}
 
@@ -58,7 +60,8 @@ public final class RandomPauses {
       features.retainAll(List.of(Feature.BACKOFF, Feature.TIMERS, Feature.ADAPTER, Feature.PIPE));
     }
     generated = new GeneratedActor(features, random.split(), cluster::now, () -> setLease(false));
-    // A gated actor that has no shard gets the mailbox of its dispatcher.
+    // The dispatcher is set too, because outside a shard the gate takes the actor's mailbox type
+    // from the dispatcher.
     Props props =
         isControlAware()
             ? MailboxSelector.fromConfig("control-aware").withDispatcherFromConfig("control-aware")

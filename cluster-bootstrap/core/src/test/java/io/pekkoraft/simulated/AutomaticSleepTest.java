@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * By default, a group sleeps only if its processes run many groups and its leader's lease is not
- * used.
+ * An idle group can sleep, which means that it sends no heartbeats. By default, it does so only if
+ * its processes run many groups and the application does not check the leader's lease.
  */
 @Tag("slow")
 final class AutomaticSleepTest extends SleepFixture {
@@ -82,7 +82,9 @@ final class AutomaticSleepTest extends SleepFixture {
     awaitSleepOf(ALL);
     cluster.elapse(Duration.ofSeconds(1));
 
-    assertThat(holdsLease()).as("a simulation cannot wait within the call").isFalse();
+    assertThat(holdsLease())
+        .as("in a simulation, the check cannot wait until the woken leader has renewed its lease")
+        .isFalse();
     cluster.elapse(Duration.ofSeconds(5));
 
     assertThat(asleep).isEmpty();

@@ -24,7 +24,7 @@ public final class Backup {
   private final Path directory;
   private final Path file;
 
-  /** Takes a backup from the member of a process, into a real directory. */
+  /** Takes a backup from the member in the given process, and writes it to a real directory. */
   public Backup(ApplicationCluster cluster, String process, RaftGroup member, Path directory) {
     this.cluster = cluster;
     this.directory = directory;
@@ -34,8 +34,8 @@ public final class Backup {
   }
 
   /**
-   * Gives a stopped process a disk with the restored group. The process starts that group at once,
-   * as if the others had been silent at its first start.
+   * Gives a stopped process a disk with the restored group. The process will start that group at
+   * once, without first asking the other nodes whether they still run the old group.
    */
   public void restoreAt(String process) {
     restoreAt(process, process);
@@ -51,7 +51,10 @@ public final class Backup {
     restore(process, id, name, false);
   }
 
-  /** Restores the group as the tool does, so that the node first asks the others. */
+  /**
+   * Restores the group as the command-line tool does. The node will then first ask the other nodes
+   * whether they still run the old group.
+   */
   void restoreWithCheckAt(String process, String id) {
     restore(process, id, "", true);
   }

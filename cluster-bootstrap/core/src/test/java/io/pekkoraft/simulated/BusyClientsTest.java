@@ -19,7 +19,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hundreds of remote clients in one process have a request at the same time. */
+/**
+ * Hundreds of remote clients in one process send a request at the same time. The clients also poll
+ * the members to find the leader, and their process throttles those polls.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class BusyClientsTest {
@@ -85,7 +88,7 @@ class BusyClientsTest {
   }
 
   @Test
-  void skipped_poll_rounds_do_not_delay_sending_through_a_follower() {
+  void throttled_polls_do_not_delay_requests_that_have_to_go_through_a_follower() {
     List<DistantGroup> clients = openClients();
     cluster.elapse(Duration.ofSeconds(1));
     cluster.cut("d", tallies.leader());

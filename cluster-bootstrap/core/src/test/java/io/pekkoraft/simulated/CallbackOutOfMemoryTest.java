@@ -52,7 +52,7 @@ class CallbackOutOfMemoryTest {
   }
 
   @Test
-  void a_watcher_is_told_that_it_failed() {
+  void a_watcher_that_runs_out_of_memory_is_told_that_it_failed() {
     RaftMap.Watcher<String> watcher =
         new RaftMap.Watcher<>() {
           @Override
@@ -79,7 +79,7 @@ class CallbackOutOfMemoryTest {
   }
 
   @Test
-  void a_latch_gives_up_its_leadership() {
+  void a_latch_gives_up_its_leadership_if_its_listener_runs_out_of_threads() {
     LeaderLatch.Listener listener =
         new LeaderLatch.Listener() {
           @Override

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@code RaftStructures} after it is closed, its remote client is closed, or its member
- * stops.
+ * Tests a {@code RaftStructures} that has been closed, or whose remote client has been closed, or
+ * whose member has stopped.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -81,7 +81,7 @@ final class ClosedStructuresTest {
   }
 
   @Test
-  void calls_and_waits_fail_at_once_when_the_structures_are_closed() {
+  void new_and_waiting_calls_fail_at_once_when_the_structures_are_closed() {
     RaftStructures own = all.on("b", one -> one);
     var waits = waits(own);
 
@@ -125,7 +125,7 @@ final class ClosedStructuresTest {
   }
 
   @Test
-  void calls_and_waits_fail_at_once_when_the_remote_client_is_closed() {
+  void new_and_waiting_calls_fail_at_once_when_the_remote_client_is_closed() {
     DistantGroup client =
         cluster.on("b", system -> DistantGroup.at(system, "shared", "pekko://application@a:2551"));
     RaftStructures own = cluster.on("b", system -> RaftStructures.of(system, client, LIMIT));
@@ -138,7 +138,7 @@ final class ClosedStructuresTest {
   }
 
   @Test
-  void calls_and_waits_fail_at_once_when_the_member_is_stopped() {
+  void new_and_waiting_calls_fail_at_once_when_the_member_is_stopped() {
     RaftStructures own = all.on("b", one -> one);
     var waits = waits(own);
 

@@ -40,7 +40,7 @@ class DelayedPollRoundsTest {
     return clients;
   }
 
-  /** The processes a, b and c have one group, and e has another. */
+  /** Returns a cluster in which the processes a, b and c run one group, and e runs another. */
   private static Tallies withSecondGroup() {
     Tallies tallies =
         new Tallies(

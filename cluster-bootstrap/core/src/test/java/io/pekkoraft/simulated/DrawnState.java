@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 final class DrawnState extends Replicated<DrawnState.Parts> {
 
-  /** The test binds this to a serializer. */
+  /** The test binds this marker interface to a serializer. */
   interface Stored {}
 
   enum Part {

@@ -59,7 +59,8 @@ class EndingClientsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_closed_client_goes_on_retrying_after_a_long_pause(boolean hasOwnSession) {
+  void a_closed_client_still_retries_its_pending_command_after_a_long_backoff(
+      boolean hasOwnSession) {
     DistantGroup client = tallies.client();
     tallies.in("d", () -> client.whenReady(PATIENCE));
     occupyLeaderFor(Duration.ofSeconds(10));
@@ -98,7 +99,7 @@ class EndingClientsTest {
   }
 
   @Test
-  void a_closed_client_refuses_the_commands_of_sessions() {
+  void a_closed_client_refuses_commands_that_are_sent_through_its_sessions() {
     DistantGroup client = tallies.client();
     RaftSession earlier = client.session(PATIENCE);
     cluster.machine("d").run(client::close);

@@ -31,7 +31,7 @@ class EpochCrossingTest {
   @TempDir Path files;
 
   @Test
-  void a_burst_across_a_change_of_leader_is_applied_once() {
+  void each_command_of_a_burst_is_applied_once_although_the_leader_changes() {
     try (Tallies tallies = new Tallies()) {
       DistantGroup client = tallies.client();
       tallies.in("d", () -> client.propose(ADD, PATIENCE));

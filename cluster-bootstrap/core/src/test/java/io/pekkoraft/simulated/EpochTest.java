@@ -52,7 +52,7 @@ class EpochTest {
   }
 
   @Test
-  void an_old_client_gets_no_answers_from_a_new_session_that_reuses_its_session_id() {
+  void an_old_client_does_not_get_the_replies_of_a_new_session_that_has_the_same_id() {
     DistantGroup early = tallies.client();
     assertThat(count(add(early))).isEqualTo(1);
     tallies.formAgain();

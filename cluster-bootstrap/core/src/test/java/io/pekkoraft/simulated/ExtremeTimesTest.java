@@ -41,7 +41,10 @@ class ExtremeTimesTest {
       List.of(Duration.ZERO, Duration.ofNanos(Long.MIN_VALUE), Duration.ofSeconds(Long.MIN_VALUE));
   private static final byte[] COMMAND = LONG.get(0).toString().getBytes(UTF_8);
 
-  /** Each command starts a timer of the given duration. A query returns how many have fired. */
+  /**
+   * Each command is a duration, and starts a timer of that length. A query returns how many timers
+   * have fired.
+   */
   private static final class Timers implements StateMachine {
     private int fired;
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The extra time granted to slow members must not delay an election when a member has failed. */
+/**
+ * A member that seems merely slow gets extra time before the others start an election. That
+ * allowance must not delay the election when the member has really failed.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FailoverTimesTest extends SleepFixture {

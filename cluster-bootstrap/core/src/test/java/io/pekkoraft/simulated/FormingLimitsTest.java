@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Setting {@code join} on all members does not impair recovery from lost files, upgrades or
- * removals.
+ * Tests that upgrades, removals and recovery from lost files still work when {@code node.join} is
+ * set on all members.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -120,8 +120,8 @@ class FormingLimitsTest {
   }
 
   /**
-   * Rejoining is intended: {@code join} and an empty disk are how an operator brings a removed
-   * member back.
+   * The member is meant to rejoin here, because an operator brings a removed member back by
+   * starting it with {@code node.join} on an empty disk.
    */
   @Test
   void a_removed_founder_rejoins_only_after_its_disk_is_wiped() {

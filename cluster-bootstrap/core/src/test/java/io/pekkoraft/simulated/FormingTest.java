@@ -98,7 +98,7 @@ class FormingTest {
   }
 
   @Test
-  void with_join_one_call_forms_all_groups_and_disk_loss_never_forms_them_again() {
+  void with_join_one_call_of_form_creates_all_groups_and_wiped_founders_do_not_form_them_again() {
     startFounders(JOIN + "pekko-raft.coordination.start = at-once\n");
     assertThatAllWait(FOUNDERS);
 
@@ -158,7 +158,7 @@ class FormingTest {
   }
 
   @Test
-  void form_creates_no_second_group_if_the_wiped_founders_can_reach_the_first() {
+  void calling_form_creates_no_second_group_if_the_wiped_founders_can_reach_the_first_group() {
     startFounders(JOIN);
     ask("a", raft -> raft.form(LIMIT));
     GroupIdentity formed = grow();
@@ -288,7 +288,7 @@ class FormingTest {
   }
 
   @Test
-  void a_connected_cluster_with_the_same_names_and_ids_is_not_taken_for_the_older_group() {
+  void founders_do_not_mistake_another_cluster_with_the_same_names_and_ids_for_their_own_group() {
     group.start("d", "pekko-raft.node.id = a\n" + group.listing("a@d", "b@e"));
     group.start("e", "pekko-raft.node.id = b\n" + group.listing("a@d", "b@e"));
     group.write("d");
@@ -304,7 +304,10 @@ class FormingTest {
     assertThat(group.members("d")).isEqualTo("a, b");
   }
 
-  /** The remaining founder cannot know whether the others committed entries without it. */
+  /**
+   * The group cannot go on, because the only founder that still has its log cannot know whether the
+   * other two committed entries without it.
+   */
   @Test
   void a_new_group_reports_the_loss_of_most_logs_and_can_be_formed_again() {
     startFounders(JOIN);

@@ -65,10 +65,12 @@ class FullKeyTableTest {
   }
 
   @Test
-  void a_full_table_names_its_setting_and_refuses_only_new_keys() {
+  void a_full_table_refuses_only_new_keys_and_the_refusal_names_the_setting() {
     try (Tallies tallies = start("")) {
       assertThat(count(once(tallies, "b", "first", "add"))).isEqualTo(1);
-      assertThat(keys(tallies, "b").limit()).as("before it is needed").isEqualTo(64 * MIB);
+      assertThat(keys(tallies, "b").limit())
+          .as("the default limit applies before it is necessary to write another one to the log")
+          .isEqualTo(64 * MIB);
       once(tallies, "b", "x", "large");
       once(tallies, "b", "y", "large");
       RaftClient client = tallies.client();
@@ -94,7 +96,7 @@ class FullKeyTableTest {
       once(tallies, "a", "x", "large");
       once(tallies, "a", "y", "large");
       tallies.in("c", () -> tallies.member("c").snapshot(PATIENCE));
-      tallies.cluster.elapse(SECOND); // until the log refers to the snapshot
+      tallies.cluster.elapse(SECOND); // waits until the log refers to the snapshot
       tallies.cluster.crash("c");
       tallies.cluster.start("c");
       tallies.cluster.elapse(Duration.ofSeconds(5));

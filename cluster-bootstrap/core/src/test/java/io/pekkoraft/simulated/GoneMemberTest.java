@@ -39,7 +39,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how watches and requests end when their member is removed or its epoch is replaced. */
+/**
+ * Tests how watches and requests end when their member is removed, or when a restore gives the
+ * group a new epoch.
+ */
 @ExtendWith(QuietLog.class)
 @SuppressWarnings("NullAway.Init") // each test starts its own cluster
 @Tag("slow")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The stream of a member's events ends with the member. */
+/** The stream of a member's events completes when the member stops. */
 @ExtendWith(QuietLog.class)
 class GroupEventStreamTest {
   private final ThreeMembers three =

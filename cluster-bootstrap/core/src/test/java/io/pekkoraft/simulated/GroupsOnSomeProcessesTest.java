@@ -105,7 +105,7 @@ class GroupsOnSomeProcessesTest {
   }
 
   @Test
-  void founders_without_a_common_group_find_each_other_also_after_a_restart() {
+  void founders_that_share_no_other_group_find_each_other_even_after_a_restart() {
     form("a", "d");
     assertThat(addAsClient()).isEqualTo(1);
 
@@ -174,7 +174,7 @@ class GroupsOnSomeProcessesTest {
   }
 
   @Test
-  void wrong_founders_are_refused() {
+  void an_invalid_list_of_founders_is_refused() {
     RaftGroupSetup setup = RaftGroupSetup.of("sum", new Structures());
 
     assertThatThrownBy(() -> setup.formedOn()).hasMessageContaining("at least one");

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HoldersAtShutdownTest {
   private static final Duration SOON = Duration.ofMillis(500);
 
-  /** How long a shutdown waits for a holder's own release. */
+  /** How long a shutdown waits for the application to release a lock by itself. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
   private final SharedProcesses all = new SharedProcesses();
@@ -200,7 +200,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void locks_outlast_entities_and_singletons_and_counters_still_work_in_later_phases() {
+  void locks_stay_held_until_entities_and_singletons_have_stopped_and_counters_work_even_later() {
     RaftStructures own = all.remote(follower);
     RaftHolding held = all.done(follower, any -> own.lock("lock").acquire());
     for (String phase :
@@ -236,7 +236,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void a_process_that_has_used_only_maps_does_not_wait_for_the_group() {
+  void the_shutdown_of_a_process_that_has_used_only_a_counter_does_not_wait_for_the_group() {
     all.done(follower, one -> one.counter("c").add(1));
     cluster.isolate(follower);
 

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The state machine of one follower has thrown, or blocks. The leader still answers the commands
- * that the follower forwards.
+ * Tests the holders of locks and keys at a follower whose state machine has thrown or is blocked.
+ * The leader still answers the commands that the follower forwards.
  */
 @Tag("slow")
 class HoldersAtStoppedMemberTest {

@@ -165,7 +165,7 @@ class HoldersTest {
   @Test
   void a_semaphore_is_refused_while_a_lock_with_the_same_name_is_held() {
     done(a, one -> one.lock("permits").acquire(LIMIT));
-    cluster.elapse(SECOND); // a heartbeat activates version 2 of the structures
+    cluster.elapse(SECOND); // waits until the group uses version 2 of the structures
     Outcome refused = why(b, one -> one.semaphore("permits", 3).tryAcquire());
     assertThat(refused.toString()).contains("is held with permits=1");
   }
@@ -235,7 +235,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_registration_replaces_an_ordinary_key_and_an_earlier_registration_of_its_process() {
+  void a_registration_replaces_an_ordinary_key_and_an_earlier_registration_by_the_same_process() {
     done(b, one -> services(one).withTimeout(LIMIT).put("own", "ordinary"));
     RaftHolding first = done(a, one -> services(one).register("own", "first", LIMIT));
     RaftHolding second = done(a, one -> services(one).register("own", "second", LIMIT));
@@ -246,7 +246,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_key_that_is_registered_after_its_deadline_is_removed_again() {
+  void a_key_is_removed_again_if_its_registration_is_confirmed_after_the_deadline() {
     String slow = follower();
     done(slow, one -> services(one).remove("slow", LIMIT)); // opens its session
     CompletableFuture<TypedOutcome<RaftHolding>> late =

@@ -58,7 +58,7 @@ class IdleClientGuaranteesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void by_default_the_first_call_after_any_pause_takes_no_further_round_trip(boolean reads) {
+  void by_default_the_first_call_after_any_idle_period_needs_no_extra_round_trip(boolean reads) {
     try (Tallies tallies = new Tallies()) {
       tallies.cluster.delay(ClientEnvelope.class, ONE_WAY);
       DistantGroup client = tallies.client();
@@ -188,8 +188,9 @@ class IdleClientGuaranteesTest {
   }
 
   /**
-   * According to the manual, sleeping clients follow a moved group as long as one of its old
-   * processes still runs. That process's member may be stopped or deleted.
+   * Sleeping clients, which poll rarely because {@code sleep.clients} is on, follow a moved group
+   * as long as one of its old processes still runs. The manual promises this even if that process's
+   * member was stopped or deleted.
    */
   @ParameterizedTest
   @ValueSource(strings = {"run", "stop", "are deleted"})
@@ -253,7 +254,9 @@ class IdleClientGuaranteesTest {
         .isInstanceOf(MembershipOutcome.Changed.class);
   }
 
-  /** Two machines vanish without closing their connections, and the third goes on alone. */
+  /**
+   * Two machines vanish without closing their connections, and the third forms a new group alone.
+   */
   @Test
   void a_sleeping_client_learns_the_epoch_of_a_sole_survivor_within_30_seconds() {
     try (Tallies tallies = new Tallies(kit -> kit.config("pekko-raft.sleep.clients = on"))) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests idle ("resting") remote clients together with sessions, locks, membership changes and
- * credits. Credits limit the pending requests of all clients in a process.
+ * credits. Each pending request takes a credit from a pool that all clients in a process share.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -48,7 +48,10 @@ class IdleClientScenariosTest {
   private static final byte[] COMMAND = {1};
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");
 
-  /** With {@code sleep.clients} on, each of this many idle clients would poll only every 30 s. */
+  /**
+   * With this many idle clients and {@code sleep.clients} on, each client would poll only every 30
+   * s.
+   */
   private static final int MANY = 20;
 
   /** A seat that belongs to the session of the last command, until that session ends. */
@@ -152,7 +155,7 @@ class IdleClientScenariosTest {
   /** The old processes either terminate, or keep running after their members are deleted. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void many_idle_clients_follow_when_the_group_moves_to_other_processes(boolean oldOnesEnd) {
+  void many_idle_clients_follow_the_group_when_it_moves_to_other_processes(boolean oldOnesEnd) {
     ApplicationTestKit kit = kit(7, Seat::new);
     for (String name : NEWCOMERS) {
       kit = kit.config(name, listed(List.of("a", name)) + "pekko-raft.node.join = true\n");
@@ -195,7 +198,10 @@ class IdleClientScenariosTest {
     }
   }
 
-  /** The client's own reads stay below {@code max-requests}, and the group is healthy. */
+  /**
+   * The lock holder's own reads stay below {@code max-requests}, and the group is healthy. So only
+   * a lack of credits could stop the renewal of the lock.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 10})
   void a_lock_is_kept_while_another_client_uses_up_the_credits(int readsOfOther) {

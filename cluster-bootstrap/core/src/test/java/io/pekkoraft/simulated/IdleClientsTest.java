@@ -45,7 +45,10 @@ class IdleClientsTest {
 
   private static final Duration UNTIL_RESTING = Duration.ofSeconds(4);
 
-  /** A few round trips and a write, which is less than one round of polls. */
+  /**
+   * Enough time for a few round trips and a write, but not enough to wait for the next round of
+   * polls.
+   */
   private static final Duration AT_ONCE = Duration.ofMillis(90);
 
   private final Tallies tallies =
@@ -164,8 +167,8 @@ class IdleClientsTest {
   }
 
   /**
-   * The first command has no session, so it would be indeterminate if the client sent it to a lost
-   * leader.
+   * The first command has no session, so its outcome would be unknown if the client sent it to a
+   * leader that is gone.
    */
   @ParameterizedTest
   @EnumSource(Event.class)

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The library closes its own sessions when they are idle, and keeps those of the application. */
+/**
+ * The library closes the sessions that it opened itself when they are idle, but keeps the
+ * application's sessions open.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class IdleSessionsTest {
@@ -134,7 +137,7 @@ class IdleSessionsTest {
     private final Map<String, ReplicatedValueRef<Long, Long>> handles = new HashMap<>();
     private final ApplicationCluster cluster = start();
 
-    /** The member is in a, and the remote client in b. */
+    /** Process a runs the member, and process b runs the remote client. */
     private ApplicationCluster start() {
       String listed = "pekko-raft.node.members = [{id = a, host = a, port = 2551}]\n";
       return ApplicationTestKit.of(this::open)

@@ -115,9 +115,9 @@ final class Invoicing {
   }
 
   /**
-   * Returns the manual's singleton, observed by {@link #instances}. Each instance first fences the
-   * table with its token, and then schedules a job that keeps writing after the instance has
-   * stopped.
+   * Returns the manual's singleton, observed by {@link #instances}. Each instance first writes its
+   * token to the table, which then rejects older tokens. The instance also schedules a job that
+   * keeps writing after the instance has stopped.
    */
   private Behavior<Command> numbers(ActorSystem<?> system, FencingToken token) {
     return instances.observed(

@@ -65,7 +65,10 @@ final class JacksonTest {
 
   record Unbound(long sum) {}
 
-  /** Throws an {@code Error} from its constructor, which Jackson wraps like any exception. */
+  /**
+   * Its constructor throws an {@code Error} on request. Jackson wraps that error like any
+   * exception.
+   */
   record NeedsLibrary(@JsonProperty("amount") long amount) implements Message {
     static final AtomicBoolean IS_MISSING = new AtomicBoolean();
 
@@ -219,7 +222,7 @@ final class JacksonTest {
   }
 
   @Test
-  void a_codec_may_name_an_unbound_base_class_or_a_type_that_is_never_written() {
+  void a_codec_needs_no_serializer_binding_for_a_base_class_or_for_a_type_that_is_never_written() {
     Codecs<Base, Unbound, Object> codecs =
         Codecs.serialization(group.cluster.system("a"), Base.class, Unbound.class, Object.class);
     Codec<Base> commands = codecs.commands();

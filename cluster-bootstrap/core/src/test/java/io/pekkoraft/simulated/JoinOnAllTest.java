@@ -36,7 +36,7 @@ class JoinOnAllTest {
   }
 
   @Test
-  void a_founder_that_lists_only_itself_comes_back_twice() {
+  void a_founder_that_lists_only_itself_rejoins_after_each_of_two_disk_losses() {
     try (OperatedGroup group = new OperatedGroup(3, "")) {
       growFromOne(group);
       for (int i = 0; i < 2; i++) {
@@ -61,13 +61,13 @@ class JoinOnAllTest {
   }
 
   @Test
-  void a_standby_and_a_voter_lose_their_disks_together() {
+  void a_standby_and_a_voter_both_rejoin_after_losing_their_disks_together() {
     try (OperatedGroup group = new OperatedGroup(4, "pekko-raft.autopilot.replace-after = 5 s")) {
       List.of("a", "b", "c").forEach(id -> group.start(id, JOIN + group.listing("a", "b", "c")));
       form(group, "a");
       group.write("a");
       group.start("d", JOIN + group.listing("a", "b", "c", "d"));
-      group.await("d stands by", () -> group.members("a").contains("d (learns)"));
+      group.await("d is a standby", () -> group.members("a").contains("d (learns)"));
       group.elapse(2);
       group.restartOnEmptyDisk("c");
       group.restartOnEmptyDisk("d");
@@ -79,7 +79,7 @@ class JoinOnAllTest {
   }
 
   @Test
-  void a_voter_of_five_that_loses_its_disk_twice_keeps_its_vote() {
+  void one_of_five_voters_stays_a_voter_although_it_loses_its_disk_twice() {
     try (OperatedGroup group = new OperatedGroup(5, "pekko-raft.autopilot.replace-after = 5 s")) {
       List<String> all = List.of("a", "b", "c", "d", "e");
       all.forEach(id -> group.start(id, JOIN + group.listing("a", "b", "c", "d", "e")));

@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A group elects a leader although pre-vote replies arrive late, and its elections have to queue
- * behind those of other groups.
+ * A group elects a leader although its pre-vote replies arrive late and its elections have to wait
+ * behind those of other groups. Each process limits the rate of elections with a {@link Pacer}, in
+ * whose queue a group waits for its turn.
  */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {
@@ -42,7 +43,10 @@ class LateAnswersTest {
         .forEach(Leaderless::queue);
   }
 
-  /** Member a receives no messages but keeps requesting pre-votes, and the others defer to it. */
+  /**
+   * Member a receives no messages but keeps requesting pre-votes, and the other members let it go
+   * first.
+   */
   @ParameterizedTest
   @CsvSource({"400, 5", "1100, 15"})
   void two_voters_elect_a_leader_despite_full_queues_and_a_voter_that_receives_nothing(
@@ -60,7 +64,9 @@ class LateAnswersTest {
       cluster.delay(PreVoteReply.class, Duration.ofMillis(lateMillis));
 
       cluster.await(
-          "the group is led", Duration.ofSeconds(limitSeconds), () -> groups.counts().contains(1));
+          "the group is led by one of its members",
+          Duration.ofSeconds(limitSeconds),
+          () -> groups.counts().contains(1));
     }
   }
 }

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A restarted process reacquires its leases, as Pekko's Cluster Singleton and Sharding do. It
- * cannot wait for them to expire, because by default a lease's time to live is twice the operation
- * timeout.
+ * A restarted process reacquires its leases, as Pekko's Cluster Singleton and Sharding do. The
+ * acquisition would time out if it waited for the old lease to expire, because by default a lease's
+ * time to live is twice the operation timeout.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")

@@ -40,7 +40,7 @@ class LeaseFaultsTest {
       pekko-raft.lease { heartbeat-timeout = 2 s, heartbeat-interval = 200 ms, lease-operation-timeout = 1 s }
       """;
 
-  /** The three competing processes, and their handles of the lease. */
+  /** The three competing processes, each with its own {@code Lease} object. */
   private static final class Contenders {
     final Map<String, Lease> leases = new HashMap<>();
     final Map<String, CompletableFuture<Boolean>> asked = new HashMap<>();
@@ -58,7 +58,7 @@ class LeaseFaultsTest {
       this.releases = releases;
       chance = new SplittableRandom(seed);
       cluster = ApplicationTestKit.of(this::main).config(CONFIG).seed(seed).drift(drift).start();
-      cluster.always("one process has the lease", this::isHeldOnce);
+      cluster.always("at most one process has the lease", this::isHeldOnce);
     }
 
     private static String name(ActorSystem<?> system) {
@@ -215,7 +215,7 @@ class LeaseFaultsTest {
       changes += run.changes;
       losses += run.losses;
     }
-    System.out.printf("leases: %d seeds, %d holders, %d losses told%n", SEEDS, changes, losses);
+    System.out.printf("leases: %d seeds, %d holders, %d losses reported%n", SEEDS, changes, losses);
     assertThat(changes).isGreaterThan(5 * SEEDS);
     assertThat(losses).isPositive();
   }

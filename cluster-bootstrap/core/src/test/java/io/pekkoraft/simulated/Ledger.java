@@ -40,7 +40,7 @@ class Ledger extends Replicated<Ledger.Amounts> {
 
   record Text(@JsonProperty("text") String text) implements Json {}
 
-  /** Adds 1, and has a reply that is large enough for Jackson to compress it. */
+  /** Adds 1. The reply is so large that the Jackson serializer compresses it. */
   record AddAndReport() implements Command<Text>, Json {}
 
   /** A family of commands with one handler. */
@@ -132,7 +132,9 @@ class Ledger extends Replicated<Ledger.Amounts> {
     };
   }
 
-  /** Doubles each amount, and has a new command. */
+  /**
+   * Version 2 of the ledger, which doubles the amount of each {@link Add} and has two new commands.
+   */
   static final class Upgraded extends Ledger {
     @Override
     protected Handlers<Amounts> handlers() {

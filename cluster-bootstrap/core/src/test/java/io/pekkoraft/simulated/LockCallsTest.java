@@ -177,7 +177,7 @@ final class LockCallsTest {
   // --- withLock
 
   @Test
-  void work_outlasts_the_timeout_and_a_change_of_leader_and_then_frees_the_lock() {
+  void work_keeps_its_lock_beyond_the_timeout_and_a_change_of_leader_and_frees_it_at_the_end() {
     String leader = all.leader();
     String worker = cluster.others(leader).get(0);
     Work work = new Work();
@@ -224,7 +224,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void closing_the_structures_during_the_work_counts_as_a_loss() {
+  void closing_the_structures_during_the_work_counts_as_losing_the_lock() {
     RaftStructures remote = all.remote("b");
     Work work = new Work();
     var outcome = all.ask("b", any -> remote.lock("closed").withLock(work));
@@ -258,7 +258,7 @@ final class LockCallsTest {
 
   @Test
   @SuppressWarnings("NullAway") // work that returns null is one of the cases
-  void the_lock_is_released_however_the_work_fails() {
+  void the_lock_is_released_after_every_kind_of_failure_of_the_work() {
     assertFails(holding -> undeclared(new IOException()), IOException.class);
     assertFails(holding -> undeclared(new NoClassDefFoundError()), NoClassDefFoundError.class);
     assertFails(holding -> undeclared(new OutOfMemoryError()), OutOfMemoryError.class);
@@ -274,7 +274,7 @@ final class LockCallsTest {
     assertThat(owners("fails")).isEmpty();
   }
 
-  @SuppressWarnings("unchecked") // as Scala and Kotlin throw checked exceptions
+  @SuppressWarnings("unchecked") // throws undeclared checked exceptions, as Scala and Kotlin do
   private static <T extends Throwable> CompletionStage<String> undeclared(Throwable any) throws T {
     throw (T) any;
   }

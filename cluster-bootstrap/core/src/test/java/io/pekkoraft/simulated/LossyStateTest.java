@@ -37,7 +37,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a replicated state that changes in a Jackson round trip, in simulated processes. */
+/**
+ * Tests a "lossy" replicated state in simulated processes. Such a state changes when Jackson writes
+ * it and reads it back, so a member that is restored from a snapshot computes different results. A
+ * member is "outvoted" if a majority agrees on results that differ from its own.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class LossyStateTest {
@@ -187,7 +191,8 @@ final class LossyStateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
-  void all_members_report_the_field_and_the_remedy_until_the_state_is_repaired(String config) {
+  void all_members_report_the_lossy_field_and_the_remedy_until_the_state_is_repaired(
+      String config) {
     try (ThreeMembers group = asInProduction(config)) {
       ask(group, "a", new Close());
       ask(group, "a", new Join("tea", "zoe"));
@@ -291,7 +296,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void an_outvoted_leader_hands_over() {
+  void an_outvoted_leader_hands_over_its_leadership() {
     try (ThreeMembers group = asInProduction("")) {
       String restored = restoredFollower(group);
       transfer(group, restored);
@@ -304,7 +309,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void an_outvoted_member_with_the_longest_log_passes_it_on_and_confirms_nothing() {
+  void an_outvoted_member_with_the_longest_log_passes_the_log_on_and_returns_no_wrong_reply() {
     try (ThreeMembers group = asInProduction("")) {
       String restored = restoredFollower(group);
       String leader = leader(group);
@@ -321,7 +326,10 @@ final class LossyStateTest {
     }
   }
 
-  /** Returns the byte of the command at its own position, so a test chooses who agrees. */
+  /**
+   * Returns the command's byte at index {@code position}. Each member has a different position, so
+   * a test can choose which members get the same result.
+   */
   private record Picker(int position) implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
@@ -336,7 +344,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void all_members_serve_and_lead_once_no_majority_agrees() {
+  void every_member_is_ready_and_may_lead_when_no_majority_agrees_on_the_results() {
     AtomicInteger started = new AtomicInteger();
     var pickers =
         ApplicationTestKit.of(

@@ -83,7 +83,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_member_that_rejoined_one_group_is_still_recognized_by_its_data_directory() {
+  void a_member_that_rejoined_a_group_with_a_new_incarnation_is_recognized_by_its_data_directory() {
     known.admit(B, Incarnation.another(2, 0x1234_5678_0000_0009L));
     Introduction b = of(B, 2, 20, "b:1");
     assertThat(known.hear(b)).isEqualTo(new IntroductionResult.Member(b));

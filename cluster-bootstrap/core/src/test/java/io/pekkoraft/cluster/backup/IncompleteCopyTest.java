@@ -33,12 +33,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how a restore detects missing backups, and that it raises no false alarms. */
+/** Tests that a restore detects missing backups, and that it raises no false alarms. */
 class IncompleteCopyTest {
   @TempDir Path backups;
   @TempDir Path elsewhere;
 
-  /** A script that copies only *.backup leaves the files of incremental backups behind. */
+  /**
+   * An incremental backup keeps its data in a *.backup.files directory, which a script that copies
+   * only *.backup misses.
+   */
   @Test
   void a_restore_fails_if_an_incremental_backup_lacks_its_files() throws IOException {
     Path whole = backUp("kv");
@@ -72,7 +75,7 @@ class IncompleteCopyTest {
   }
 
   @Test
-  void the_manifest_of_a_set_says_which_groups_are_partitions() throws IOException {
+  void the_manifest_of_a_backup_set_says_which_groups_are_partitions() throws IOException {
     Path file = backUp("orders-0-of-2");
 
     writeManifest(file, false);
@@ -113,7 +116,8 @@ class IncompleteCopyTest {
   @Tag("extended")
   @Tag("machine")
   @EnabledIfSystemProperty(named = "user.name", matches = "root")
-  void a_restore_does_not_pass_over_the_backups_of_another_user() throws IOException {
+  void a_restore_reports_backups_that_the_user_cannot_read_instead_of_skipping_them()
+      throws IOException {
     Path older = BackupSets.in(backups).begin(Instant.EPOCH, false);
     writeManifest(backUp(new GroupIdentity("c", "kv", 1), older.getFileName() + "/kv"), false);
     Path newer = BackupSets.in(backups).begin(Instant.EPOCH, true);

@@ -20,7 +20,7 @@ class OpenRemotingTest {
     "tcp, localhost, '', false",
     "tcp, [::1], '', false"
   })
-  void remoting_is_open_if_it_listens_beyond_loopback_without_tls(
+  void remoting_counts_as_open_if_it_listens_on_a_non_loopback_address_without_tls(
       String transport, String canonical, String bound, boolean isOpen) {
     Config config =
         ConfigFactory.parseMap(Map.of("transport", transport, "bind.hostname", bound))

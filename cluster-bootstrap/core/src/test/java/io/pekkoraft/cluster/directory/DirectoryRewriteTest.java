@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the replacement of a data directory. Errors may advise deleting only unfinished
- * directories.
+ * Tests the replacement of a data directory. An error message may advise the operator to delete a
+ * directory only if that directory is unfinished.
  */
 @Tag("slow")
 class DirectoryRewriteTest {
@@ -173,7 +173,8 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void an_exchange_that_fails_says_that_the_next_start_finishes_it() throws IOException {
+  void the_error_for_a_failed_volume_swap_says_that_the_next_start_finishes_the_swap()
+      throws IOException {
     writeWith(target, "old");
     Path inTheWay = target.resolve(VolumeSwap.LEAVING).resolve("old");
     DirectoryRewrite.Writing obstructed =
@@ -192,7 +193,7 @@ class DirectoryRewriteTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8})
-  void a_node_finishes_an_exchange_that_was_interrupted_after_some_renames(int done)
+  void a_node_finishes_a_volume_swap_that_was_interrupted_after_some_renames(int done)
       throws IOException {
     List<String> renames =
         List.of(

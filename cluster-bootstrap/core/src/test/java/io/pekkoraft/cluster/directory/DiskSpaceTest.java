@@ -22,7 +22,7 @@ class DiskSpaceTest {
           () -> 0);
 
   @Test
-  void a_volume_is_low_with_less_than_a_tenth_above_the_reserve() {
+  void a_volume_is_low_when_its_free_space_is_below_the_reserve_plus_a_tenth_of_its_size() {
     volume.total = 10_000 * MIB;
 
     assertThat(isLowWith(1256 * MIB)).isFalse();
@@ -30,7 +30,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void a_small_volume_is_low_before_it_lacks_the_room_for_a_purge() {
+  void a_small_volume_is_low_when_it_lacks_the_gibibyte_that_purging_the_journal_needs() {
     volume.total = 4 * GIB;
 
     assertThat(isLowWith(GIB)).isFalse();
@@ -46,7 +46,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void a_large_volume_is_low_with_less_than_four_gibibytes_above_the_reserve() {
+  void a_large_volume_is_low_when_its_free_space_is_below_the_reserve_plus_four_gibibytes() {
     volume.total = 1000 * GIB;
 
     assertThat(isLowWith(4 * GIB + 256 * MIB)).isFalse();
@@ -54,7 +54,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void a_low_disk_recovers_only_when_it_exceeds_the_margin_by_a_quarter() {
+  void a_low_volume_stays_low_until_the_reserve_plus_125_percent_of_the_margin_is_free() {
     volume.total = 10_000 * MIB;
     assertThat(isLowWith(0)).isTrue();
 

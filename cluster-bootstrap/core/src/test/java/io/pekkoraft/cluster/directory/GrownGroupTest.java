@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests data loss in a group that has grown from one founder, whose settings still list only that
- * founder.
+ * Tests data loss in a group that has grown from one founder. The founder's settings still list no
+ * other member.
  */
 @Tag("slow")
 class GrownGroupTest {
@@ -72,7 +72,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_forms_a_new_group_on_a_log_that_was_damaged() {
+  void the_founder_can_form_a_new_group_after_its_write_ahead_log_was_damaged() {
     GroupIdentity established = grow();
     group.restartWithoutLog("a");
     awaitReturnOfFounder(established);
@@ -130,7 +130,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_first_start_serves_after_one_election_timeout() {
+  void a_lone_founder_confirms_a_write_soon_after_its_first_start() {
     Duration start = group.cluster.now();
     group.form("a");
     assertThat(group.cluster.now().minus(start)).isLessThan(Duration.ofMillis(2_500));
@@ -260,7 +260,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_member_that_was_started_once_without_its_volume_rejoins_when_the_volume_is_back() {
+  void a_member_that_ran_without_its_volume_for_one_start_rejoins_when_the_volume_is_back() {
     GroupIdentity established = grow();
     for (String member : new String[] {"c", "a"}) {
       group.cluster.crash(member);

@@ -31,7 +31,7 @@ class SessionsFileTest {
   }
 
   @Test
-  void sessions_at_another_address_are_not_reported_as_ended() {
+  void beginning_a_session_does_not_return_the_sessions_of_another_address() {
     file.begin(new SessionId(HERE, 1));
     assertThat(file.begin(new SessionId("pekko://s@elsewhere:1", 2))).isEmpty();
     assertThat(file.begin(new SessionId(HERE, 3))).containsExactly(1L);

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a data directory on a volume that is owned by root and a Unix group, as Kubernetes mounts
- * it for a pod with {@code runAsUser} and {@code fsGroup}. The test switches users, so it runs only
- * as root.
+ * Tests a data directory on a volume that belongs to root and to a Unix group. Kubernetes mounts a
+ * volume this way for a pod with {@code runAsUser} and {@code fsGroup}. The test switches users, so
+ * it runs only as root.
  */
 @EnabledIf("canBecomeAnotherUser")
 @Tag("extended")

@@ -18,7 +18,8 @@ class WindowsDirectoryTest {
   @TempDir Path parent;
 
   @Test
-  void only_development_accepts_a_file_system_without_posix_permissions() throws IOException {
+  void a_file_system_without_posix_permissions_is_accepted_only_in_development_mode()
+      throws IOException {
     try (FileSystem files =
         FileSystems.newFileSystem(parent.resolve("disk.zip"), Map.of("create", "true"))) {
       Path data = files.getPath("/target/pekko-raft");

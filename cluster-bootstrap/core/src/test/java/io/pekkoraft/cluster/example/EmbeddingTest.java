@@ -76,7 +76,7 @@ class EmbeddingTest {
             start("c", ports.get(2), ports));
     long count = 0;
     for (RaftGroup counter : members) {
-      // After either of these answers the command was certainly not counted.
+      // A retry is safe after NoLeader or NotLeader, because the command was certainly not counted.
       Outcome outcome =
           Waiting.await("a leader")
               .until(

@@ -5,7 +5,7 @@ import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import java.util.concurrent.CompletionStage;
 
-/** The map that checks fencing tokens in docs/locks.md. */
+/** A map of results that checks fencing tokens. It is an example for docs/locks.md. */
 final class FencedResults {
   private final RaftMap<String> results;
   private final long token;

@@ -24,7 +24,8 @@ class FencedResultsTest {
       ApplicationTestKit.of(system -> shared.put(system, Shared.start(system)));
 
   @ApplicationTest(seeds = 1)
-  void an_earlier_holder_cannot_write_after_a_later_one_has_fenced(ApplicationCluster cluster) {
+  void an_earlier_holder_cannot_write_after_a_later_one_has_stored_its_token(
+      ApplicationCluster cluster) {
     RaftStructures structures = Objects.requireNonNull(shared.get(cluster.system("a")));
     RaftMap<String> results = structures.map("results", Codec.text());
     FencedResults earlier = new FencedResults(results, 9);

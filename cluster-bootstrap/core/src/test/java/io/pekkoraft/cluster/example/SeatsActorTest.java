@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 
-/** The test of an actor with a replicated state that docs/testkit.md shows. */
+/** Tests an actor that has a replicated state. The page docs/testkit.md shows this test. */
 class SeatsActorTest {
   private static final ActorTestKit ACTORS =
       ActorTestKit.create(

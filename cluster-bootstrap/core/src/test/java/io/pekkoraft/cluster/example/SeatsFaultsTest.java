@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 
-/** The test with random faults that docs/testkit.md shows. */
+/** Tests a replicated state under random faults. The page docs/testkit.md shows this test. */
 @Tag("slow")
 class SeatsFaultsTest {
   // docs: begin faults

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests scenarios that run an application's state, among them the one in docs/scenarios.md. */
+/**
+ * Tests scenario files that use an application's replicated state. One of them is shown in
+ * docs/scenarios.md.
+ */
 @Tag("slow")
 class SeatsScenariosTest {
   @TempDir Path folder;
@@ -33,7 +36,9 @@ class SeatsScenariosTest {
 
   // docs: end
 
-  /** Runs steps, which semicolons separate, on a formed group. */
+  /**
+   * Runs the given steps on a group that is already formed. The steps are separated by semicolons.
+   */
   private void play(Replicated<?> state, String steps) throws Throwable {
     Files.writeString(
         folder.resolve("a.scenario"),
@@ -56,7 +61,8 @@ class SeatsScenariosTest {
   }
 
   @Test
-  void a_formed_group_runs_the_newest_version_of_a_state_from_one_function() throws Throwable {
+  void a_formed_group_uses_the_newest_version_of_a_state_that_is_defined_with_replicated_of()
+      throws Throwable {
     play(
         Replicated.of("sum", 0L, Long.class, Long::sum)
             .fromVersion(2, Long.class, (sum, n) -> sum + 2 * n),

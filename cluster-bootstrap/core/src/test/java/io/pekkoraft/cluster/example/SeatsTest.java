@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The tests of a replicated state that docs/testkit.md shows. */
+/** Tests a replicated state. These tests are examples for docs/testkit.md. */
 class SeatsTest {
 
   // docs: begin failover
@@ -57,7 +57,7 @@ class SeatsTest {
   }
 
   @RaftTest(replicated = Seats.class)
-  void two_guests_get_different_seats_in_every_order(Cluster cluster) {
+  void two_guests_get_different_seats_in_whatever_order_their_requests_arrive(Cluster cluster) {
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.others(leader);
     cluster.awaitConverged();

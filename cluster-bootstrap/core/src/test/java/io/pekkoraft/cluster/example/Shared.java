@@ -27,7 +27,7 @@ import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.javadsl.RestartSource;
 
 /** The examples of docs/structures.md, docs/maps.md and docs/locks.md. */
-@SuppressWarnings("FutureReturnValueIgnored") // as an application would write them
+@SuppressWarnings("FutureReturnValueIgnored") // the examples are written like application code
 final class Shared {
   private Shared() {}
 
@@ -112,7 +112,10 @@ final class Shared {
     return mailHosts;
   }
 
-  /** Keeps {@code hosts} equal to the registered keys, and returns the action that ends that. */
+  /**
+   * Keeps {@code hosts} in sync with the registered services, and returns an action that stops the
+   * updates.
+   */
   static CompletionStage<Runnable> follow(RaftMap<String> services, Map<String, String> hosts) {
     return services
         .entries("mail/")
@@ -128,13 +131,13 @@ final class Shared {
     @Override
     public CompletionStage<?> changed(List<RaftEntry<String>> changes, long revision) {
       changes.forEach(
-          entry -> hosts.compute(entry.key(), (key, before) -> entry.value())); // null: it is gone
+          entry -> hosts.compute(entry.key(), (key, before) -> entry.value())); // null if removed
       return CompletableFuture.completedFuture(revision);
     }
 
     @Override
     public void forgotten() {
-      hosts.clear(); // too far behind: read the entries again, as above
+      hosts.clear(); // this watcher has missed changes, so the application has to call follow again
     }
   }
 

@@ -154,7 +154,7 @@ class SharedTest {
         cluster.on(b, system -> of(b).lock("l").acquire(LIMIT));
     List<Long> tokens = new ArrayList<>();
     var unused = waiting.thenAccept(result -> tokens.add(result.answer().token()));
-    cluster.always("one has the lock", () -> tokens.isEmpty() || !first.isHeld());
+    cluster.always("at most one process holds the lock", () -> tokens.isEmpty() || !first.isHeld());
     cluster.elapse(TIME_TO_LIVE.multipliedBy(2));
     assertThat(first.isHeld()).isTrue();
 
@@ -171,7 +171,10 @@ class SharedTest {
     assertThat(done(a, one -> one.lock("l").acquire(LIMIT)).token()).isGreaterThan(second.token());
   }
 
-  /** Otherwise the lock would stay taken for as long as its holder's process runs. */
+  /**
+   * If a failed release were not retried, the lock would stay taken for as long as its holder's
+   * process runs.
+   */
   @Test
   void a_lock_released_while_the_group_is_unreachable_becomes_free_later() {
     done(a, one -> one.counter("a leader is known").add(1));
@@ -238,7 +241,10 @@ class SharedTest {
     assertThat(events).hasSize(3);
   }
 
-  /** Both watchers get the first change. The slow one finishes it only after all other writes. */
+  /**
+   * Both watchers get the first change. The slow watcher finishes handling it only after all the
+   * other writes are done.
+   */
   @Test
   void a_slow_watcher_delays_no_other_watcher_and_misses_no_change() {
     CompletableFuture<String> dealtWith = new CompletableFuture<>();
@@ -254,7 +260,7 @@ class SharedTest {
     cluster.await("all", LIMIT, () -> quick.size() == 21);
     assertThat(slow).hasSize(1);
     cluster.on(a, system -> dealtWith.complete("at last"));
-    cluster.await("the others", LIMIT, () -> slow.size() == 21);
+    cluster.await("the remaining changes", LIMIT, () -> slow.size() == 21);
     assertThat(slow).isEqualTo(quick).isSorted().doesNotHaveDuplicates();
   }
 
@@ -308,7 +314,9 @@ class SharedTest {
     assertThat(done(a, one -> one.lock("d").acquire(LIMIT)).isHeld()).isTrue();
   }
 
-  /** The first reply can be this late when a process starts on a busy machine. */
+  /**
+   * When a process starts on a busy machine, the first reply can take longer than the time to live.
+   */
   @Test
   void a_lock_or_key_is_held_even_if_its_grant_took_longer_than_the_time_to_live() {
     RaftStructures late =
@@ -328,9 +336,12 @@ class SharedTest {
     assertThat(cluster.await("the key", LIMIT, key).answer().isHeld()).isTrue();
   }
 
-  /** This can happen after the group was formed again or restored from a backup. */
+  /**
+   * A watcher's revision can be ahead of the group after the group was formed again or restored
+   * from a backup.
+   */
   @Test
-  void a_watch_from_a_future_revision_is_reported_as_forgotten() {
+  void a_watcher_that_starts_from_a_future_revision_gets_the_forgotten_callback() {
     RaftMap<String> map = of(b).map("never", Codec.text());
     CompletableFuture<String> told = new CompletableFuture<>();
     RaftMap.Watcher<String> watcher =

@@ -38,7 +38,8 @@ class ShopTest {
   }
 
   @Test
-  void a_key_counts_once_and_an_isolated_leader_reports_whether_a_command_may_be_done() {
+  void
+      an_order_counts_once_and_an_isolated_leader_reports_whether_a_command_may_have_taken_effect() {
     List<String> log = new ArrayList<>();
     cluster.on("a", system -> Shop.reportLeaders(counter("a"), log::add));
     for (String process : cluster.names()) {

@@ -12,7 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The test of a lock that docs/testkit.md shows. */
+/** Tests a lock on simulated processes. The page docs/testkit.md shows this test. */
 class SimulatedLockTest {
   // docs: begin lock
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -14,11 +14,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The test of work under a lock that docs/testkit.md refers to. Run it with {@code
- * -Dtest=SimulatedWorkerTest}.
+ * Tests a worker that writes only while it holds a lock. The page docs/testkit.md refers to this
+ * test. Run it with {@code -Dtest=SimulatedWorkerTest}.
  */
 @Tag("extended")
-@SuppressWarnings("FutureReturnValueIgnored") // as an application would write it
+@SuppressWarnings("FutureReturnValueIgnored") // the worker is written like application code
 class SimulatedWorkerTest {
   private final List<Long> writes = new ArrayList<>(); // stands in for a database
   final ApplicationTestKit kit =

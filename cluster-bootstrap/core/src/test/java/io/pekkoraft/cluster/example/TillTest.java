@@ -27,7 +27,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Three simulated members run the bank, and a till in a fourth process is their remote client. */
+/**
+ * Three simulated members run a {@link TypedBank}. A fourth process, the till, uses it as a remote
+ * client.
+ */
 class TillTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -1,4 +1,4 @@
-/** The manual's examples of an application with a member, compiled and run. */
+/** Compiles and runs the manual's examples of applications that run a member. */
 @NullMarked
 package io.pekkoraft.cluster.example;
 

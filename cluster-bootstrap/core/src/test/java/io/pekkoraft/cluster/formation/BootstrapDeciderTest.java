@@ -28,14 +28,14 @@ class BootstrapDeciderTest {
   private static final FormationState STARTED = new FormationState(Step.STARTED, PROPOSAL);
 
   @Test
-  void the_coordinator_proposes_when_all_nodes_have_reported_the_same_list() {
+  void the_founder_with_the_lowest_id_proposes_the_group_once_all_report_the_same_member_list() {
     assertThat(decide("a", NEW, says("b", NEW)))
         .isEqualTo(new KeepProbing(List.of("c at 127.0.0.1:2553 has not answered")));
     assertThat(decide("a", NEW, says("b", NEW), says("c", NEW))).isEqualTo(new Promise(PROPOSAL));
   }
 
   @Test
-  void only_the_coordinator_proposes() {
+  void only_the_founder_with_the_lowest_id_proposes_the_group() {
     assertThat(decide("b", NEW, says("a", NEW), says("c", NEW)))
         .isEqualTo(new KeepProbing(List.of("'a' has not proposed to form the group yet")));
     assertThat(decide("b", NEW, says("c", PROMISED))).isInstanceOf(KeepProbing.class);
@@ -43,7 +43,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_group_is_formed_when_every_member_has_promised_it_and_not_before() {
+  void a_group_is_formed_only_when_every_founder_has_promised_to_form_it() {
     assertThat(decide("a", PROMISED, says("b", PROMISED), says("c", NEW)))
         .isInstanceOf(KeepProbing.class);
     assertThat(decide("a", PROMISED, says("b", PROMISED), says("c", PROMISED)))
@@ -79,7 +79,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_second_bootstrap_of_the_same_name_is_refused() {
+  void forming_a_second_group_with_the_same_name_is_refused() {
     MemberList second =
         new MemberList(List.of(FormationWorld.entry("a", 2551), FormationWorld.entry("x", 2559)));
     BootstrapDecider x = new BootstrapDecider(identity("x", 5), second, 1);
@@ -121,16 +121,18 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_promise_is_kept_even_if_another_group_was_formed() {
+  void a_node_that_promised_to_form_one_group_is_refused_if_another_group_was_formed() {
     Proposal other = proposal(77, 1, 1, 1);
     Statement a =
         new Statement(identity("a", 1), HERE, LIST, new FormationState(Step.FORMED, other), false);
     assertThat(reason(decide("c", PROMISED, a))).contains("promised to form another one");
-    assertThat(((Refuse) decide("c", PROMISED, a)).hasLost()).as("it may come back").isTrue();
+    assertThat(((Refuse) decide("c", PROMISED, a)).hasLost())
+        .as("the refused node is allowed to rejoin")
+        .isTrue();
   }
 
   @Test
-  void a_proposal_with_a_wrong_incarnation_is_not_promised() {
+  void a_node_does_not_promise_to_form_a_group_whose_proposal_has_a_wrong_incarnation() {
     for (Proposal bad : List.of(proposal(99, 1, 1, 2), proposal(99, 2, 1, 1))) {
       Statement a =
           new Statement(

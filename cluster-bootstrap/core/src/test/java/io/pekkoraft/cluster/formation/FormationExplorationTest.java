@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Explores all reachable formation states of one to three founders and two members that join later.
+ * Explores all states that are reachable while one to three founders form a group and two more
+ * members join it. The tests run with and without the setting {@code node.join}. With it, the
+ * founders form a group only after an operator has run {@code raft init}.
  */
 class FormationExplorationTest {
   @ParameterizedTest
@@ -36,8 +38,8 @@ class FormationExplorationTest {
   }
 
   /**
-   * Without {@code join}, all founders are wiped together, because separate wipes give too many
-   * states.
+   * Without {@code join}, all founders lose their disks at the same time, because separate losses
+   * would give too many states to explore.
    */
   @Test
   @Tag("sweep")
@@ -49,7 +51,7 @@ class FormationExplorationTest {
 
   @ParameterizedTest
   @CsvSource({"1, true", "2, true", "3, true", "1, false", "2, false", "3, false"})
-  void without_a_lost_disk_all_nodes_end_in_one_group(int founders, boolean joins) {
+  void all_nodes_end_up_in_one_group_if_no_disk_is_lost(int founders, boolean joins) {
     Rules rules = new Rules(founders, joins, Wipes.NONE, true);
     Predicate<FormationWorld> isComplete =
         world ->

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  * One state in a model of group formation: the disks of all nodes, and all messages sent so far.
  * Its successor states are computed with the real {@link StartRule} and {@link BootstrapDecider}.
  *
- * <p>Any message or permission that was sent can be received at any time, any number of times, or
- * never. Each step considers every in-memory state that a node could have reached since its last
- * start. So crashes and lost, delayed, duplicated or reordered messages need no steps of their own.
+ * <p>The command {@code raft init} sends the founders a {@link Permission} to form the group. Any
+ * message or permission that was sent can be received at any time, any number of times, or never.
+ * Each step considers every in-memory state that a node could have reached since its last start. So
+ * crashes and lost, delayed, duplicated or reordered messages need no steps of their own.
  *
  * @param nodes the founders, followed by the members that join later
- * @param permission the permission from the only {@code raft init}; null before that
+ * @param permission the permission that {@code raft init} has sent, or null if that command has not
+ *     run yet. It runs at most once
  * @param everFormed every group that a founder has stored, even if its disk was wiped later
  */
 record FormationWorld(
@@ -45,14 +47,15 @@ record FormationWorld(
   /**
    * The fixed parameters of a search.
    *
-   * @param joins whether the founders are configured to join; the later members always are
+   * @param joins whether the founders are configured to join; the members that join later are
+   *     always configured that way
    * @param reaches whether a running member always answers a founder that asks for the group
    */
   record Rules(int founders, boolean joins, Wipes wipes, boolean reaches) {}
 
   /**
-   * The order in which the founders lose their disks, at most once each. Except with NONE, later
-   * members may lose theirs at any time.
+   * How the founders lose their disks. Each founder loses its disk at most once. Unless the value
+   * is NONE, the members that join later may lose their disks at any time.
    */
   enum Wipes {
     NONE,
@@ -130,7 +133,10 @@ record FormationWorld(
     return next;
   }
 
-  /** Only founders get a new incarnation, because later members make no promises. */
+  /**
+   * Returns the node with an empty disk. Only a founder gets a new incarnation, because only
+   * founders store a promise to form a group.
+   */
   private Node wiped(Node node) {
     return new Node(node.id, isFounder(node), false, FormationState.INITIAL);
   }
@@ -161,7 +167,8 @@ record FormationWorld(
         Identity teller = nodes.get(0).identity();
         MembersReply reply = new MembersReply(teller, group, group.configuration(), false);
         Node told = after(node, decider(node).join(reply, facts(node), AutopilotSettings.OFF));
-        // Until it is admitted, a later member affects nobody.
+        // A node that joins later affects no other node until it is admitted, so the model skips
+        // the states before its admission.
         steps.add(isFounder(node) ? told : admitted(told).orElse(node));
       }
     }
@@ -196,7 +203,7 @@ record FormationWorld(
     return !LATER.contains(node.id.value());
   }
 
-  /** Returns the facts of a node that has just started. */
+  /** Returns the input of {@link StartRule} for a node that has just started. */
   private StartFacts facts(Node node) {
     return StartFacts.NONE
         .with(Fact.JOINS, rules.joins || !isFounder(node))
@@ -222,7 +229,10 @@ record FormationWorld(
         .anyMatch(facts -> StartRule.decide(facts) == Start.FORM);
   }
 
-  /** Returns all combinations of at most one statement from each other founder. */
+  /**
+   * Returns every set of statements that the node may have heard. A set has at most one {@link
+   * Statement} from each of the other founders.
+   */
   private List<Map<NodeId, Statement>> allHeardBy(Node node) {
     List<Map<NodeId, Statement>> choices = new ArrayList<>(List.of(Map.of()));
     for (Statement statement : said) {
@@ -245,7 +255,10 @@ record FormationWorld(
             : List.of(LIST.entries().get(0), entry(node.id.value(), 2559)));
   }
 
-  /** Each data directory proposes a different incarnation for the group. */
+  /**
+   * A node proposes its own incarnation as the group's incarnation, so it proposes a different
+   * group after it has lost its disk.
+   */
   private BootstrapDecider decider(Node node) {
     return new BootstrapDecider(node.identity(), list(node), node.identity().incarnation());
   }
@@ -260,7 +273,10 @@ record FormationWorld(
     return new FormationWorld(rules, changed, said, permission, formed).withStatements();
   }
 
-  /** Adds every statement that a founder may send now. Sending early only enables more steps. */
+  /**
+   * Adds every statement that a founder may send now. The model misses no state by sending them
+   * early, because a statement only makes more steps possible.
+   */
   private FormationWorld withStatements() {
     Set<Statement> all = new HashSet<>(said);
     for (Node node : nodes.subList(0, rules.founders)) {

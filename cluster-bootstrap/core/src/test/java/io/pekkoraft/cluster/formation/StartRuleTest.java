@@ -32,7 +32,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks each property of {@link StartRule} for every possible input. */
+/**
+ * Checks each property of {@link StartRule} for every possible input. In the test names, "join" is
+ * the setting {@code node.join}, and a "permission" is the consent of an operator or the
+ * application to form the group.
+ */
 class StartRuleTest {
   private static final List<StartFacts> ALL = all();
 
@@ -109,11 +113,11 @@ class StartRuleTest {
   }
 
   /**
-   * After damage to the shared write-ahead log, a member is replaced even if its group is new. So a
-   * replacement does not prove that the group exists.
+   * After damage to the shared write-ahead log, a member is replaced with a new incarnation even if
+   * its group has never been formed. So being a replacement does not prove that the group exists.
    */
   @Test
-  void the_replacement_of_a_member_that_never_ran_may_form_a_group_but_not_alone() {
+  void the_replacement_of_a_member_that_never_ran_may_form_a_group_unless_it_is_the_only_founder() {
     Predicate<StartFacts> replacement =
         at(Step.NEW)
             .and(any(IS_REPLACEMENT))
@@ -147,7 +151,7 @@ class StartRuleTest {
   }
 
   @Test
-  void the_journal_of_another_directory_is_refused() {
+  void a_journal_that_was_written_by_another_data_directory_is_refused() {
     assertThat(startsOf(any(FOREIGN_PROMISE))).containsOnly(REFUSE_FOREIGN_JOURNAL);
 
     Proposal group = FormationSerializerTest.PROPOSAL;

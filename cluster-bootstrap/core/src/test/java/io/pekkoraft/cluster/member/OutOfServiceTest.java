@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member that cannot store entries is out of service, so that downing does not count it towards a
- * majority.
+ * A member that cannot store entries reports itself as out of service, so that downing does not
+ * count it towards a majority.
  */
 @Tag("slow")
 class OutOfServiceTest {
@@ -60,7 +60,10 @@ class OutOfServiceTest {
 
   @Test
   void a_member_with_a_full_disk_is_out_of_service() {
-    cluster.machine("c").disk().setCopiesOnWrite(true); // Preallocation would hide a full disk.
+    cluster
+        .machine("c")
+        .disk()
+        .setCopiesOnWrite(true); // Otherwise writes to preallocated files would succeed.
     cluster.machine("c").disk().setUsable(0);
     write();
     assertThat(outOfService()).containsExactly("c");

@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the recovery plan that is derived from the survivors' logs. */
+/**
+ * Tests the plan for recovering a group, which is derived from the logs of its surviving members.
+ */
 class LostGroupTest {
   private static final String WITNESS = "w";
 
@@ -89,7 +91,7 @@ class LostGroupTest {
   }
 
   @Test
-  void emptying_a_group_ignores_a_second_group_that_was_set_aside() throws IOException {
+  void recovering_a_group_as_empty_ignores_a_set_aside_group_of_the_same_name() throws IOException {
     Part present = survivor("a", voters("a", "b", "c"), 3);
     Part second = ofSecondGroup(present, true);
 
@@ -99,7 +101,7 @@ class LostGroupTest {
   }
 
   @Test
-  void a_group_is_not_emptied_while_the_directories_have_two_groups_of_its_name()
+  void a_group_is_not_recovered_as_empty_if_the_directories_hold_two_groups_with_its_name()
       throws IOException {
     Configuration members = voters("a", "b", "c");
     List<Part> parts =
@@ -124,7 +126,8 @@ class LostGroupTest {
   }
 
   @Test
-  void an_empty_log_does_not_make_the_founder_of_a_grown_group_a_majority() throws IOException {
+  void the_founder_alone_is_no_majority_even_if_an_empty_log_still_lists_it_as_the_only_voter()
+      throws IOException {
     Configuration alone = voters("a");
     Configuration three = voters("a", "b", "c");
     Part founder =
@@ -158,7 +161,7 @@ class LostGroupTest {
     assertThat(lost(survivor("a", three, 3, removal)).describe())
         .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
 
-    // The last entry of the removal is appended only after the joint one was committed.
+    // The final configuration is appended only after the joint configuration was committed.
     assertThat(lost(survivor("a", three, 3, removal, voters("a", "b"))).describe())
         .anyMatch(line -> line.startsWith("  nothing else that was confirmed is lost"));
   }

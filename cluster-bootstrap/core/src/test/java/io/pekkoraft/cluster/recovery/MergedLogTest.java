@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests which entries may follow a snapshot file whose descriptor is lost. The snapshot ends at
- * entry 105.
+ * Tests which entries a recovery may put after a snapshot file whose descriptor is lost. The
+ * descriptor held the term and the hash of the snapshot's last entry, which is entry 105.
  */
 class MergedLogTest {
   private static final LogEntry DEPOSED = entry(1, 106, 1);
@@ -73,7 +73,7 @@ class MergedLogTest {
   }
 
   @Test
-  void a_snapshot_of_an_unidentified_group_is_used_if_its_log_shares_a_later_entry()
+  void a_snapshot_of_an_unidentified_group_is_used_if_both_groups_have_the_same_later_entry()
       throws IOException {
     Part sharing = part(0, ELECTED);
     Part strange = part(0, DEPOSED);

@@ -16,7 +16,7 @@ class CoordinationSettingsTest {
   }
 
   @Test
-  void the_defaults_are_those_of_the_reference() {
+  void the_defaults_come_from_reference_conf() {
     CoordinationSettings settings = with("");
     assertThat(settings.group()).isEqualTo("coordination");
     assertThat(settings.pingInterval()).isEqualTo(Duration.ofMillis(50));
@@ -25,7 +25,7 @@ class CoordinationSettingsTest {
   }
 
   @Test
-  void wrong_values_are_refused_with_their_key() {
+  void an_invalid_value_is_refused_with_a_message_that_names_the_setting() {
     for (String key : new String[] {"handler-grace = 500 ms", "handler-grace = -1 ms"}) {
       assertThatThrownBy(() -> with("pekko-raft.coordination." + key))
           .isInstanceOf(ConfigException.class)

@@ -23,7 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tests assignments, leases and failover with three members that use real logs and Artery. */
+/**
+ * Tests the coordination group with three members that use real logs and Artery. A name identifies
+ * a singleton or a lease. A {@link Host} offers to run a singleton, and the group assigns its name
+ * to one such host.
+ */
 @Tag("slow")
 class CoordinationTest {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinationTest.class);
@@ -138,7 +142,7 @@ class CoordinationTest {
     for (int i = 0; i < 4; i++) {
       hosts.add(new Host(first.session(), "n" + i));
     }
-    await("all are held by the first", () -> hosts.stream().allMatch(Host::holds));
+    await("the first process holds all names", () -> hosts.stream().allMatch(Host::holds));
     Place second =
         processes.all().stream()
             .filter(process -> !process.equals(first))
@@ -149,14 +153,14 @@ class CoordinationTest {
       others.add(new Host(second.session(), "n" + i));
     }
     await(
-        "each has two",
+        "each process holds two names",
         () ->
             hosts.stream().filter(Host::holds).count() == 2
                 && others.stream().filter(Host::holds).count() == 2);
   }
 
   @Test
-  void a_process_that_leaves_hands_over_and_its_names_are_held_elsewhere() {
+  void a_process_that_leaves_hands_its_names_over_to_other_processes() {
     List<Host> hosts = offerEverywhere("x");
     Host holder = awaitHolder(hosts);
     long token = holder.token;
@@ -186,10 +190,10 @@ class CoordinationTest {
     Place client = processes.startClient("client");
     List<Optional<Session.Location>> seen = new CopyOnWriteArrayList<>();
     Runnable stop = client.session().watch("x", seen::add);
-    await("it was told that nobody acts", () -> !seen.isEmpty());
+    await("the watcher was told that x runs nowhere", () -> !seen.isEmpty());
     assertThat(seen.get(0)).isEmpty();
     Host host = new Host(processes.get("b").session(), "x");
-    await("it was told where x acts", () -> seen.get(seen.size() - 1).isPresent());
+    await("the watcher learns where x runs", () -> seen.get(seen.size() - 1).isPresent());
     Session.Location location = seen.get(seen.size() - 1).orElseThrow();
     assertThat(location.token()).isEqualTo(host.token);
     assertThat(location.actorPath()).isEqualTo(host.session.id().name() + "/user/x");
@@ -220,7 +224,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_lease_belongs_to_one_owner_until_it_gives_it_back() {
+  void a_lease_belongs_to_one_owner_until_that_owner_releases_it() {
     Session a = processes.get("a").session();
     Session b = processes.get("b").session();
     List<String> lost = new CopyOnWriteArrayList<>();
@@ -257,7 +261,7 @@ class CoordinationTest {
   }
 
   @Test
-  void an_owner_that_starts_again_waits_for_its_older_session() {
+  void a_restarted_owner_gets_its_lease_again_after_its_older_session_has_expired() {
     Place first = processes.startClient("first");
     List<String> lost = new CopyOnWriteArrayList<>();
     Acquired granted = acquire(first.session(), "one", SHORT, lost);
@@ -282,7 +286,7 @@ class CoordinationTest {
     processes.kill(processes.get("b"));
     processes.kill(processes.get("c"));
     await("the lease is over", () -> !a.holds("lease/l", token));
-    await("it was told so", () -> lost.size() == 1);
+    await("the owner is notified of the loss", () -> lost.size() == 1);
     await("x is paused", () -> host.told.stream().anyMatch(told -> told.startsWith("lapsed")));
     await("the session reports the reason", () -> a.reason().contains("no leader"));
     Duration shortly = Duration.ofMillis(300);
@@ -293,7 +297,7 @@ class CoordinationTest {
   }
 
   @Test
-  void a_timeout_may_be_endless_and_a_time_to_live_may_not() {
+  void an_infinite_timeout_is_accepted_but_an_infinite_time_to_live_is_not() {
     Session a = processes.get("a").session();
     Duration forever = ChronoUnit.FOREVER.getDuration();
     assertThat(join(a.acquire("lease/endless", "one", forever, LONG, reason -> {})))

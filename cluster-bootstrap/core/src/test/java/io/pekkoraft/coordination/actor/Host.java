@@ -4,7 +4,10 @@ import io.pekkoraft.session.Session;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Offers a name, records the session's callbacks, and hands the name over on request. */
+/**
+ * Stands in for the host of a singleton. It offers to hold the singleton's name, records the
+ * callbacks from its {@link Session}, and releases the name on request.
+ */
 final class Host implements Session.Offer {
   final Session session;
   final String name;
@@ -35,7 +38,7 @@ final class Host implements Session.Offer {
   public void handOver(long held) {
     token = 0;
     session.released(name, held);
-    told.add("hand over " + held); // Last, so that a waiting test sees the release.
+    told.add("hand over " + held); // Comes after the release, because tests wait for it.
   }
 
   @Override

@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which coordinators a session trusts when the local member is in epoch 5 and knows only
- * member b.
+ * Tests which replies a session trusts. Replies come from the coordinator, the actor that grants
+ * leases on the leader of the coordination group. In these tests the local member is in epoch 5,
+ * and its log lists only member b.
  */
 class OwnGroupTest {
   private final OwnGroup own = new OwnGroup(() -> 5, "b"::equals);
@@ -33,7 +34,7 @@ class OwnGroupTest {
   }
 
   @Test
-  void a_member_of_an_earlier_release_is_trusted_regardless_of_its_counter() {
+  void a_known_member_is_trusted_whatever_its_epoch_because_older_releases_send_none() {
     assertThat(own.mayHaveSent(reply("b", 0))).isTrue();
     assertThat(own.mayHaveSent(reply("b", 3))).isTrue();
   }

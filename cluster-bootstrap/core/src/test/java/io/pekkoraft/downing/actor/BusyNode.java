@@ -20,7 +20,10 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** A process of {@link BusyShutdownIT}. Its batch never ends, and prints the time of each step. */
+/**
+ * A process that {@link BusyShutdownIT} starts. It runs an endless batch job, which prints the time
+ * of each step.
+ */
 final class BusyNode {
   static final String STEP = "step at ";
 
@@ -28,7 +31,10 @@ final class BusyNode {
   enum Batch {
     SINGLETON_HANDLER,
     ENTITY_HANDLER,
-    /** The singleton has no gate, and waits for its future before it stops. */
+    /**
+     * The batch runs in a future that a classic singleton starts. That singleton has no gate, and
+     * does not stop while the batch runs.
+     */
     CLASSIC_SINGLETON_FUTURE
   }
 
@@ -39,7 +45,8 @@ final class BusyNode {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(), "busy", ConfigFactory.load(ConfigFactory.parseString(args[1])));
-    // With min-nr-of-members instead, a new shard coordinator would wait for three regions too.
+    // The setting min-nr-of-members cannot replace this wait, because it would also make a new
+    // shard coordinator wait for three regions.
     Waiting.until(
         "three nodes are up", () -> countUp(system) == 3, () -> Cluster.get(system).state());
     switch (Batch.valueOf(args[0])) {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends SIGTERM to a node whose work outlasts Coordinated Shutdown. Each test takes about a minute,
- * with three processes and the default times.
+ * Sends SIGTERM to a node whose work outlasts Coordinated Shutdown. Each test runs three processes
+ * with the default timeouts, and takes about a minute.
  */
 @Tag("extended")
 @Tag("downing")
@@ -54,7 +54,9 @@ class BusyShutdownIT {
       long ended = steps(host).max().orElseThrow() - signal;
       long began = steps(successor).min().orElseThrow() - signal;
       System.out.printf("%s: old ends after %d ms, new begins after %d ms%n", batch, ended, began);
-      assertThat(began - ended).as("the gap in milliseconds").isBetween(0L, 8000L);
+      assertThat(began - ended)
+          .as("the milliseconds between the old host's last step and the successor's first step")
+          .isBetween(0L, 8000L);
     }
   }
 

@@ -20,7 +20,7 @@ class DowningSerializerTest {
   }
 
   @Test
-  void a_renewal_in_a_cluster_of_fifty_takes_a_few_hundred_bytes() {
+  void renewing_a_node_lease_in_a_cluster_of_fifty_nodes_takes_a_few_hundred_bytes() {
     List<Long> members = LongStream.rangeClosed(1, 50).boxed().toList();
     assertThat(
             bytes(

@@ -25,7 +25,7 @@ class DowningStatusTest {
   }
 
   @Test
-  void only_a_node_that_has_ended_needs_a_restart() {
+  void only_a_node_that_has_ended_fails_the_liveness_check() {
     for (State state : State.values()) {
       status.update(state, "of a test", 0);
       assertThat(status.health().alive()).as("%s", state).isEqualTo(state != State.ENDED);
@@ -45,7 +45,7 @@ class DowningStatusTest {
   }
 
   @Test
-  void an_expulsion_that_the_arbiter_and_the_agent_both_announce_counts_once() {
+  void an_expulsion_that_is_announced_twice_counts_once() {
     Expulsion expulsion = new Expulsion(new ClusterNode("a", 1), Cause.SILENT);
     status.expelled(expulsion);
     status.expelled(expulsion);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test plays a surviving node that asks a restarted one for its predecessor's singleton. */
+/**
+ * Pekko sends the request to hand over a singleton to an address, so the request can reach a node
+ * that has restarted there and belongs to another Cluster. The test sends such a request itself.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 @Tag("pekko-internals")
@@ -36,8 +39,8 @@ class ForeignHandOverIT {
   }
 
   @Test
-  void a_node_that_has_given_its_shard_coordinator_away_ends_at_its_first_lease(@TempDir Path temp)
-      throws ReflectiveOperationException {
+  void a_node_that_handed_its_shard_coordinator_to_another_cluster_ends_once_it_gets_a_node_lease(
+      @TempDir Path temp) throws ReflectiveOperationException {
     Object request = Class.forName(REQUEST).getField("MODULE$").get(null);
     try (GatedSystems nodes = new GatedSystems(temp)) {
       String settings = INCLUDE + nodes.members(0, 1);

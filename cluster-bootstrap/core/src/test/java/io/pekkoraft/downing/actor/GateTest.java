@@ -49,8 +49,8 @@ class GateTest {
   private volatile boolean open;
 
   /**
-   * Counts two checks of the gate, in dequeue and hasMessages, after which the dispatcher leaves
-   * the actor idle.
+   * Reaches zero after two checks of the gate: one in dequeue and one in hasMessages. If the gate
+   * is closed at both checks, the dispatcher leaves the actor idle.
    */
   private final CountDownLatch refusals = new CountDownLatch(2);
 
@@ -94,7 +94,10 @@ class GateTest {
             .join();
   }
 
-  /** A shard that holds its lease, with the path and the lease name that Sharding would give it. */
+  /**
+   * Creates a fake shard that holds its lease. It has the path and the lease name that Sharding
+   * would give a real shard.
+   */
   private ActorRef shard() {
     ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
     Props parent = Props.create(Parent.class, Parent::new);
@@ -199,11 +202,11 @@ class GateTest {
   }
 
   /**
-   * After a long freeze, the shard passivates its idle entities before the node learns of its
-   * expulsion.
+   * A stop message can already be queued, because after a long freeze the shard passivates its idle
+   * entities before the node learns that it was expelled.
    */
   @Test
-  void a_stop_message_that_already_waits_does_not_pass_on_an_expelled_node() {
+  void an_expelled_node_does_not_deliver_a_stop_message_that_is_already_queued() {
     var classic = kit.system().classicSystem();
     ActorRef shard = shard();
     MessageQueue queue = queueBelow(shard);
@@ -226,7 +229,7 @@ class GateTest {
   }
 
   @Test
-  void a_renewal_wakes_a_classic_actor_with_a_stash() throws InterruptedException {
+  void a_renewed_lease_wakes_a_classic_actor_that_has_a_stash() throws InterruptedException {
     var probe = kit.createTestProbe();
     ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
     classic

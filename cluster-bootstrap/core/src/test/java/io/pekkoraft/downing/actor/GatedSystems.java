@@ -49,8 +49,9 @@ import org.apache.pekko.dispatch.UnboundedMailbox;
 import scala.Option;
 
 /**
- * A real Pekko Cluster in this JVM, with sharded entities, a daemon process and a singleton that
- * record where they run. The first three nodes are the voters.
+ * A real Pekko Cluster in this JVM, with sharded entities, a daemon process and a singleton. All
+ * these actors record where they run. The first three nodes are the voters of the coordination
+ * group.
  */
 final class GatedSystems implements AutoCloseable {
   static final String INCLUDE = "include classpath(\"pekko-raft-cluster.conf\")\n";
@@ -63,7 +64,7 @@ final class GatedSystems implements AutoCloseable {
   private static final Props OWN_MAILBOX = MailboxSelector.fromConfig("own-mailbox");
 
   /**
-   * The times are long enough for a busy machine. All traffic uses Artery, which a test can cut.
+   * The timeouts are long enough for a busy machine. All traffic uses Artery, which a test can cut.
    */
   private static final String SETTINGS =
       """
@@ -123,7 +124,9 @@ final class GatedSystems implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Node 0 is the oldest, and so has the singleton and Sharding's coordinator. */
+  /**
+   * Starts the nodes. Node 0 is the oldest, so it runs the singleton and Sharding's coordinator.
+   */
   void startAll(int count, String application) {
     IntStream.range(0, count).forEach(node -> start(node, 0, application));
     untilUp(0, count);
@@ -323,6 +326,8 @@ final class GatedSystems implements AutoCloseable {
   public void close() {
     systems.values().forEach(ActorSystem::terminate);
     systems.keySet().forEach(this::untilEnded);
-    assertThat(Set.copyOf(overlaps)).as("handlers that began after those of a successor").isEmpty();
+    assertThat(Set.copyOf(overlaps))
+        .as("actors that handled a message after their successor had handled one")
+        .isEmpty();
   }
 }

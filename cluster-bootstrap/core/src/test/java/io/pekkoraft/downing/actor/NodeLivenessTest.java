@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Uses a fake transport that, like the real one, reports a refused connection until it connects
- * again.
+ * Uses a fake transport. Like the real one, it keeps reporting that an address refuses connections
+ * until a new connection succeeds.
  */
 class NodeLivenessTest {
   private final ClusterNode first = new ClusterNode("a", 1);
@@ -30,7 +30,7 @@ class NodeLivenessTest {
   }
 
   @Test
-  void the_crash_of_a_node_says_nothing_about_the_next_one_at_its_address() {
+  void the_crash_of_a_node_is_not_attributed_to_its_successor_at_the_same_address() {
     connect(11, first);
     crash();
     liveness.observe(List.of(first, restarted));

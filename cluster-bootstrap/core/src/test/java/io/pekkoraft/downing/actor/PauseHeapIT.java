@@ -21,8 +21,8 @@ class PauseHeapIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
-  void large_messages_end_a_pause_before_the_heap_is_full_and_garbage_does_not(String collector)
-      throws Exception {
+  void the_gate_reports_full_before_queued_messages_exhaust_the_heap_and_ignores_garbage(
+      String collector) throws Exception {
     String output =
         Program.java(
                 PauseHeapIT.class,

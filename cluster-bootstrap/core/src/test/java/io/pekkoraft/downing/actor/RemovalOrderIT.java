@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 import scala.concurrent.ExecutionContext;
 
-/** Pekko tells Sharding's coordinator and its replicator of a removed node in no fixed order. */
+/**
+ * When a node is removed, Pekko notifies both Sharding's coordinator and the replicator that stores
+ * the coordinator's state. Either of them may be notified first.
+ */
 @Tag("extended")
 @Tag("downing")
 class RemovalOrderIT {
@@ -35,7 +38,7 @@ class RemovalOrderIT {
           pekko.cluster.sharding.rebalance-interval = 1h
           pekko.cluster.min-nr-of-members = 3
           pekko.actor.deployment."/sharding/replicator".mailbox = late-mailbox
-          # The line above hides the include's wildcard, and the start would be refused.
+          # The line above hides a wildcard in the included file. Without the next line, the start is refused.
           pekko.actor.deployment."/sharding/replicator/*/*".mailbox = pekko-raft.downing.mailbox
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;

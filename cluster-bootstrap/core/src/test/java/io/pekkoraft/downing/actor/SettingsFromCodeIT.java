@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Tests settings that an application makes in code, which the configuration check cannot see. */
+/**
+ * Tests Sharding and Singleton settings that an application builds in code. The check of the
+ * configuration cannot see such settings.
+ */
 @Tag("slow")
 @Tag("downing")
 @Tag("pekko-internals")
@@ -83,7 +86,7 @@ class SettingsFromCodeIT {
   }
 
   @Test
-  void entities_return_after_a_stop_although_their_coordinator_was_given_the_lease() {
+  void stopped_entities_start_again_even_if_their_shard_coordinator_is_set_to_use_the_lease() {
     ActorRef region =
         entities(
             "leased",
@@ -126,7 +129,7 @@ class SettingsFromCodeIT {
         .noneMatch(
             line -> line.matches(".*/(covered|careful|thing|sharded-|singletonManagerone).*"));
     assertThat(((ActorRefWithCell) covered).children().count(SettingsFromCodeIT::hasGate))
-        .as("the singleton has the gate, but not the tracker of the oldest member")
+        .as("the singleton is gated, but not the manager's other child")
         .isOne();
   }
 

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Downing can leave only a minority of the Cluster running, but Sharding's coordinator writes its
- * state only to the oldest nodes: by default a majority and three more.
+ * After downing, the surviving nodes may be a minority of the Cluster. By default, Sharding's
+ * coordinator writes its state only to the oldest nodes (a majority plus three), so all the
+ * survivors could lack that state.
  */
 @Tag("downing")
 class SurvivingMinorityIT {
@@ -32,7 +33,10 @@ class SurvivingMinorityIT {
   private static final int[] OLDEST = {3, 4, 0};
   private static final int NODES = OLDEST.length + 2;
 
-  /** These settings make a write skip two of five nodes, as Pekko's defaults skip two of eleven. */
+  /**
+   * With these settings, the coordinator's writes skip two of five nodes. With Pekko's defaults, it
+   * would take eleven nodes for two to be skipped.
+   */
   private static final String SMALL_CLUSTER =
       """
       pekko.cluster.sharding.coordinator-state.write-majority-plus = 0

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A full member that is cut from the leader falls behind the witness, and cannot be elected. */
+/**
+ * A full member that is cut off from the leader falls behind the witness, and cannot be elected.
+ */
 @Tag("downing")
 class WitnessCutIT {
   @TempDir Path temp;
@@ -23,7 +25,7 @@ class WitnessCutIT {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       String settings =
           INCLUDE + nodes.members(0, 1, 2).replace("id = n2,", "id = n2, witness = true,");
-      // Node 1 joins last, so it would be expelled in a tie.
+      // Node 1 joins the Cluster last, so a choice by age alone would expel it.
       nodes.start(0, 0, settings);
       nodes.start(2, 0, settings);
       nodes.start(1, 0, settings + "pekko.cluster.seed-nodes = []");

@@ -56,7 +56,7 @@ class BankCallsTest {
   }
 
   @Test
-  void reads_keys_remote_handles_and_failures_work_as_documented() {
+  void the_examples_of_reads_idempotency_keys_remote_handles_and_failures_work_as_documented() {
     try (ApplicationCluster cluster = start()) {
       call(cluster, "a", BankCalls::awaitGroup);
       assertThat(call(cluster, "a", BankCalls::depositOnce)).isEqualTo(100);
@@ -90,7 +90,7 @@ class BankCallsTest {
           .hasMessageContaining("needs version 2");
       restart(cluster, "c");
       assertThat(withdrawTen(cluster)).isEqualTo(79);
-      restart(cluster, "a"); // it applies the first withdrawal again, without a fee
+      restart(cluster, "a"); // the replay of the first withdrawal charges no fee
       long paidOut = call(cluster, "a", bank -> bank.ask(new Close("ann")));
       assertThat(paidOut).isEqualTo(79);
     }

@@ -4,7 +4,9 @@ import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Update;
 
-/** The next release of {@link Bank}. It is a subclass only so that one test can run both. */
+/**
+ * The next release of {@link Bank}. It is a subclass only so that one test can run both releases.
+ */
 final class BankWithFees extends Bank {
 
   // docs: begin versions

@@ -16,7 +16,7 @@ public final class DepositSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object deposit) {
-    return "D"; // another layout would get another manifest
+    return "D"; // a changed byte layout needs a new manifest
   }
 
   @Override

@@ -18,7 +18,7 @@ final class Tasks extends Replicated<Tasks.State> {
 
   record Enqueue(String id) implements Command<Done>, CborSerializable {}
 
-  /** The worker passes {@code System.currentTimeMillis()}. */
+  /** Claims an open task. The worker passes {@code System.currentTimeMillis()} as {@code now}. */
   record Claim(long now) implements Command<Optional<Task>>, CborSerializable {}
 
   /** The reply is false if the task was handed out again, or is complete already. */
