@@ -69,7 +69,7 @@ class FullKeyTableTest {
     try (Tallies tallies = start("")) {
       assertThat(count(once(tallies, "b", "first", "add"))).isEqualTo(1);
       assertThat(keys(tallies, "b").limit())
-          .as("the default limit applies before it is necessary to write another one to the log")
+          .as("the default limit, because the configured one is not written before it is needed")
           .isEqualTo(64 * MIB);
       once(tallies, "b", "x", "large");
       once(tallies, "b", "y", "large");

@@ -38,8 +38,7 @@ class ShopTest {
   }
 
   @Test
-  void
-      an_order_counts_once_and_an_isolated_leader_reports_whether_a_command_may_have_taken_effect() {
+  void an_order_counts_once_and_an_isolated_leader_says_whether_a_command_may_have_counted() {
     List<String> log = new ArrayList<>();
     cluster.on("a", system -> Shop.reportLeaders(counter("a"), log::add));
     for (String process : cluster.names()) {

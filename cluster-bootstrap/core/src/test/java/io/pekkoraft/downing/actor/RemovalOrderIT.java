@@ -38,7 +38,7 @@ class RemovalOrderIT {
           pekko.cluster.sharding.rebalance-interval = 1h
           pekko.cluster.min-nr-of-members = 3
           pekko.actor.deployment."/sharding/replicator".mailbox = late-mailbox
-          # The line above hides a wildcard in the included file. Without the next line, the start is refused.
+          # The line above hides an included wildcard. Without the next line, the start is refused.
           pekko.actor.deployment."/sharding/replicator/*/*".mailbox = pekko-raft.downing.mailbox
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;
