@@ -52,7 +52,7 @@ class CapturableMapTest {
   }
 
   @Test
-  void a_view_is_read_by_another_thread_while_the_map_changes() {
+  void another_thread_reads_the_captured_entries_while_the_map_changes() {
     Random random = new Random(1);
     for (int round = 0; round < 300; round++) {
       List<Map.Entry<Integer, Integer>> then = new ArrayList<>(map.asMap().entrySet());

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Codecs that throw errors or return null, between a typed client and its state machine. */
+/** Tests a typed client and its state machine with codecs that throw errors or return null. */
 final class FailingCodecTest {
   private static final Codec<String> TEXT = Codec.text();
 
@@ -103,7 +103,7 @@ final class FailingCodecTest {
     assertThat(why).isInstanceOf(Outcome.Indeterminate.class);
   }
 
-  /** Members compare their results, also with those of earlier releases. */
+  /** Members compare their results, and some members may still run an earlier release. */
   @Test
   void an_unreadable_command_has_the_same_result_as_in_earlier_releases() {
     StateMachine machine = machine(unreadable(new AssertionError()), TEXT);

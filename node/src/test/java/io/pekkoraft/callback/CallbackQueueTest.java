@@ -44,7 +44,7 @@ final class CallbackQueueTest {
   }
 
   @Test
-  void at_the_limit_tasks_wait_for_a_free_worker_and_none_is_lost() {
+  void tasks_wait_for_a_free_worker_and_none_is_lost_when_the_thread_limit_is_reached() {
     CallbackQueue queue = new CallbackQueue(workers::add, 1);
     for (int round = 0; round < 2; round++) {
       done.clear();
@@ -63,7 +63,7 @@ final class CallbackQueueTest {
     CallbackQueue queue = new CallbackQueue(workers::add, 1);
     queue.execute(
         () -> {
-          throw new AssertionError("of the application");
+          throw new AssertionError("a planned failure of the application");
         });
     queue.execute(() -> done.add("next"));
     workers.remove().run();

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Searches all states that a client can reach with four epochs: an original one, two successors,
- * and one of a separately formed group. A group and its successors are called a <em>formation</em>.
- * The search covers each route and every order of answers.
+ * and one of a separately formed group. An original epoch together with its successors is called a
+ * <em>formation</em>. The search covers requests through a local member and through a remote
+ * client, and every order of answers.
  *
  * <p>{@link EpochWorld} checks two invariants. A client accepts no confirmation from an epoch once
  * it knows of a successor, and the journal's client never switches to another formation.
@@ -35,7 +36,10 @@ class EpochSearchTest {
     }
   }
 
-  /** The observed epoch changes between two consecutive confirmed commands. */
+  /**
+   * The changes of epoch that were observed between two consecutive confirmed commands, each as
+   * {@code "OLD NEW"}.
+   */
   private final Set<String> changes = new HashSet<>();
 
   private final List<Step> steps = new ArrayList<>();
@@ -72,7 +76,7 @@ class EpochSearchTest {
     steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
     hasChecks = true;
     steps.removeIf(
-        step -> step.name.matches("(SECOND|THIRD) has none")); // the other searches have these
+        step -> step.name.matches("(SECOND|THIRD) has none")); // The other tests cover these steps.
 
     for (Epoch own : Epoch.values()) {
       search(true, world -> world.useMember(own));

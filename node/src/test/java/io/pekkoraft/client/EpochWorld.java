@@ -23,18 +23,24 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model for {@link EpochSearchTest}: one client, built from the real classes without their
- * actor, and four epochs of a group with one member each. Each confirmed command is checked against
- * the client's invariants.
+ * The model for {@link EpochSearchTest}: one client, and four epochs of a group with one member
+ * each. The client is built from the real classes, but runs without an actor. Each confirmed
+ * command is checked against the client's invariants.
  */
 final class EpochWorld {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final byte[] NOTHING = {};
 
-  /** The index in an answer is the position of the answering epoch in this list. */
+  /**
+   * Identifies the epoch that has answered a command: the log index in the answer is that epoch's
+   * position in this list.
+   */
   private static final List<Epoch> EPOCHS = List.of(Epoch.values());
 
-  /** FIRST, SECOND and THIRD replace each other in turn. THIRD's number overflows the sign bit. */
+  /**
+   * SECOND replaces FIRST, and THIRD replaces SECOND. These three are one <em>formation</em>, and
+   * UNRELATED was formed separately. THIRD's number overflows into the sign bit.
+   */
   enum Epoch {
     FIRST(0x7000_0000_0000_0001L),
     SECOND(0x7fff_0000_0000_0001L),
@@ -56,7 +62,7 @@ final class EpochWorld {
     }
   }
 
-  /** The epochs that have confirmed a command, in their order. */
+  /** The epoch that confirmed each command, in the order of the confirmations. */
   final List<Epoch> confirmed = new ArrayList<>();
 
   /** The violated invariant, or empty if there is none. */
@@ -249,7 +255,7 @@ final class EpochWorld {
 
     @Override
     public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] bytes, Duration timeout) {
-      queue.unanswered().stream() // those that the route has abandoned
+      queue.unanswered().stream() // The route has abandoned any earlier command.
           .filter(request -> request.consistency() == null)
           .forEach(request -> request.complete(new Outcome.TimedOut(timeout)));
       return sent(queue.submit(bytes, timeout, epoch::admits));

@@ -66,7 +66,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void the_timer_checks_a_queue_only_when_a_deadline_is_due_or_an_earlier_one_is_added() {
+  void the_timer_checks_a_queue_only_when_a_deadline_is_due_or_an_earlier_deadline_is_added() {
     List<Long> clockReadings = new ArrayList<>();
     RequestQueue queue =
         new RequestQueue(

@@ -7,7 +7,10 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests the route's epoch after its local member has rejoined a separately formed group. */
+/**
+ * Tests which epoch a {@link GroupRoute} reports after its local member has moved to a separately
+ * formed group.
+ */
 class GroupRouteTest {
   private static final long FIRST = 1;
   private static final long UNRELATED = 2;

@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A clock that stands still, and one timer that the test fires. */
+/**
+ * A scheduler with one timer, which the test fires. Its clock advances only when that timer is
+ * fired.
+ */
 final class ManualScheduler implements ClientScheduler {
   private long nowNanos;
   private long dueNanos;

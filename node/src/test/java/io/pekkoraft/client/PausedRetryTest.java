@@ -58,7 +58,7 @@ class PausedRetryTest {
               .toCompletableFuture();
       retryIsPaused.get(60, TimeUnit.SECONDS);
 
-      system.terminate(); // runs the timer of the deadline
+      system.terminate(); // This fires the timer for the request's deadline.
       Outcome outcome = answer.get(60, TimeUnit.SECONDS);
       retryGoesOn.complete(null);
 

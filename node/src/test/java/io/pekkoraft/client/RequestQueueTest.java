@@ -93,11 +93,11 @@ class RequestQueueTest {
   }
 
   /**
-   * An expired request normally frees its bytes. The leader may still be parsing these two kinds,
-   * and would then fail.
+   * An expired request normally frees its bytes. A membership change or a request to skip an entry
+   * must not, because the leader may still be parsing it.
    */
   @Test
-  void a_change_of_members_and_a_skip_stay_readable_if_they_expire_after_they_were_drawn() {
+  void membership_and_skip_requests_stay_readable_if_they_expire_after_the_member_has_drawn_them() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     SkippedEntry skip = new SkippedEntry(7, 42);
     queue.submitMembers(members, members, SECOND);
@@ -132,7 +132,10 @@ class RequestQueueTest {
     assertThat(failures).containsExactly(new Outcome.Rejected("STILL_RUNS: a runs"));
   }
 
-  /** A leader in another process, of this version or an earlier one, sends only the text. */
+  /**
+   * A leader in another process, of this version or an earlier one, sends a membership refusal only
+   * as the text of a {@code Rejected} outcome.
+   */
   @Test
   void a_membership_refusal_from_the_wire_is_decoded() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
@@ -147,7 +150,7 @@ class RequestQueueTest {
 
   /** The request expires on the scheduler's thread while the member is about to append it. */
   @Test
-  void a_taken_request_keeps_its_command_when_it_expires() {
+  void a_request_that_the_member_has_taken_keeps_its_command_when_it_expires() {
     var answer = queue.submit(COMMAND, SECOND);
     ClientRequest request = queue.draw().get(0);
     assertThat(request.mayTakeEffect()).isTrue();
@@ -174,7 +177,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_request_that_was_not_taken_times_out_at_its_deadline() {
+  void a_request_that_the_member_has_not_taken_times_out_at_its_deadline() {
     var answer = queue.submit(COMMAND, SECOND);
     now.addAndGet(SECOND.toNanos() - 1);
     queue.expire();
@@ -208,7 +211,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_request_that_was_taken_is_indeterminate_at_its_deadline() {
+  void a_request_that_the_member_has_taken_is_indeterminate_at_its_deadline() {
     var answer = queue.submit(COMMAND, SECOND);
     assertThat(queue.draw().get(0).mayTakeEffect()).isTrue();
     now.addAndGet(SECOND.toNanos());

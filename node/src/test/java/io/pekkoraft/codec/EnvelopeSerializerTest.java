@@ -73,7 +73,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void every_type_of_outcome_has_a_number_of_its_own() {
+  void every_type_of_outcome_has_its_own_kryo_id() {
     Set<Integer> numbers = new LinkedHashSet<>();
     for (Class<?> outcome : Outcome.class.getPermittedSubclasses()) {
       numbers.add(WireTypes.newKryo().getRegistration(outcome).getId());

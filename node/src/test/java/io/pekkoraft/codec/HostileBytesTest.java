@@ -65,7 +65,8 @@ class HostileBytesTest {
 
     readMutations(frames, WARM_UP_FRAMES, Long.MAX_VALUE);
     int accepted = readMutations(frames, FRAMES, 8192);
-    // Uses the format of the test kit's QualityFigures, on which this module cannot depend.
+    // Writes the file in the format of QualityFigures by hand, because this module cannot depend on
+    // the test kit, which has that class.
     Path figures = Path.of("target/quality", System.getProperty("raft.quality.column", "verify"));
     Files.createDirectories(figures);
     Files.writeString(
@@ -77,7 +78,10 @@ class HostileBytesTest {
             FRAMES - accepted));
   }
 
-  /** Returns how many mutated frames were still valid, mostly because of a corrected checksum. */
+  /**
+   * Reads mutated frames, and returns how many were accepted. Most of those are valid only because
+   * the test has corrected their checksum.
+   */
   private int readMutations(List<byte[]> frames, int count, long allowedBesideTwiceTheSize) {
     Random random = new Random(42);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -122,7 +126,8 @@ class HostileBytesTest {
     for (int type = 0; type < 128; type++) {
       heartbeat[typeAt] = (byte) type;
       seal(heartbeat);
-      // Types 20 and 45 both consist of a term.
+      // The messages of types 20 and 45 both consist only of a term, so the frame is valid with
+      // either type.
       if (type != 20 + 2 && type != 45 + 2) {
         assertThatThrownBy(() -> serializer.fromBinary(heartbeat, EnvelopeSerializerTest.MANIFEST))
             .isInstanceOf(MalformedBytesException.class);

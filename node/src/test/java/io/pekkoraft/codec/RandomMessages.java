@@ -35,7 +35,10 @@ final class RandomMessages {
   private static final long LIMIT = 1L << 62;
   private final Random random;
 
-  /** One maker for each type of message; a forwarded reply has one for each outcome. */
+  /**
+   * One supplier for each type of message. For {@code ForwardReply}, there is one for each type of
+   * outcome.
+   */
   private final List<Supplier<PeerMessage>> makers;
 
   RandomMessages(long seed) {

@@ -18,7 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the leader assigns and rebalances names. */
+/**
+ * Tests how the leader of the coordination group assigns the names of singletons and leases to
+ * sessions, and rebalances them.
+ */
 class AssignmentTest {
   private static final long TTL = 3_000;
 
@@ -96,7 +99,7 @@ class AssignmentTest {
     assertThat(world.run(REBALANCE_AFTER - 100, a, b)).isEmpty();
     List<HoldingEvent> events = world.run(200, a, b);
     assertThat(events).containsExactly(new HandOver("n1", 101));
-    assertThat(world.holds(a, "n1")).isTrue(); // until it has stopped
+    assertThat(world.holds(a, "n1")).isTrue(); // It holds n1 until its singleton has stopped.
     stopAndRelease(a, "n1");
     world.run(300, a, b);
     assertThat(world.holder("n1")).isEqualTo(b.id());
@@ -130,7 +133,7 @@ class AssignmentTest {
   }
 
   @Test
-  void a_session_that_is_leaving_is_given_nothing() {
+  void no_name_is_assigned_to_a_session_that_is_leaving() {
     a.offer("x");
     a.leave();
     world.run(300, a, b);
@@ -141,7 +144,7 @@ class AssignmentTest {
   }
 
   @Test
-  void a_silent_session_is_given_nothing() {
+  void no_name_is_assigned_to_a_silent_session() {
     a.offer("x");
     world.meet(a);
     world.elapse(400);

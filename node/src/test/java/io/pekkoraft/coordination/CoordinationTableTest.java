@@ -122,7 +122,8 @@ class CoordinationTableTest {
   }
 
   @Test
-  void a_new_table_gives_greater_tokens_than_the_one_before() throws IOException {
+  void a_new_or_restored_table_gives_greater_tokens_than_the_table_it_replaces()
+      throws IOException {
     give(5, 1_000_000);
     byte[] backup = snapshot(table);
     long last = give(6, 3_000_000);
@@ -153,8 +154,8 @@ class CoordinationTableTest {
   }
 
   /**
-   * The index, command and result of each entry as written by version 1, whose tokens were log
-   * indexes.
+   * The index, command and result of each entry as written by version 1 of the table, in which the
+   * tokens were log indexes.
    */
   private static final String[] LOG_OF_VERSION_1 = {
     "2 430104773a65011273696e676c65746f6e2f696e766f69636573001a70656b6b6f3a2f2f73686f704031302e302e"

@@ -8,20 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test fixture with one leader. The test drives each exchange between the leader and a session.
- * The leader and the sessions share one virtual clock in milliseconds. Proposals stay pending until
- * {@link #commit}.
+ * A test fixture with one leader of the coordination group. The test drives each exchange between
+ * the leader and a session. The leader and the sessions share one virtual clock in milliseconds.
+ * Proposals stay pending until {@link #commit}.
  */
 final class CoordinationWorld {
   static final long ELECTION_TIMEOUT = 500;
 
-  /** The handler grace of 100 ms, measured on a clock that may be 10 % fast. */
+  /**
+   * The time that a running message handler gets to finish after its lease has expired: 100 ms,
+   * measured on a clock that may be 10 % fast.
+   */
   static final long GRACE = 110;
 
   static final long INTERVAL = 50;
   static final long REBALANCE_AFTER = 10_000;
 
-  /** 500 ms (1 - 0.1) / (1 + 0.1), in nanoseconds. */
+  /**
+   * The length of the leader's lease: 500 ms * (1 - 0.1) / (1 + 0.1), for a clock drift of 10 %.
+   */
   static final long LEASE_NANOS = 409_090_909;
 
   static final GrantsSettings SETTINGS =
@@ -59,7 +64,7 @@ final class CoordinationWorld {
   }
 
   /** Advances the clock and renews the leader's lease. */
-  @SuppressWarnings("deprecation") // acknowledges in place of the member
+  @SuppressWarnings("deprecation") // The fixture calls acknowledged(), as a member would.
   void elapse(long millis) {
     now += millis;
     if (leadership != null) {

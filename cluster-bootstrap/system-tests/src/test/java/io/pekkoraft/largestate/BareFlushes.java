@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures the disk's baseline latency by flushing 4 KiB to the members' disk 50 times a second.
- * Reports {@code flushed AT NANOS}, measured from the time at which the flush was due.
+ * Reports each flush as {@code flushed AT NANOS}, where AT is the time at which the flush was due,
+ * and NANOS is how much later it ended.
  */
 final class BareFlushes implements AutoCloseable {
   private static final long EVERY_NANOS = 20_000_000;

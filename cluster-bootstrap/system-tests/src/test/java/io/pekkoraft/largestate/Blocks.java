@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * it is.
  *
  * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until the next
- * command is applied. That is an upper bound: it includes the wait for that command.
+ * command is applied. That is an upper bound on the pause, because it includes the time until that
+ * command arrives.
  */
 class Blocks implements StateMachine {
   static final int BLOCK = 1 << 20;
@@ -87,7 +88,7 @@ class Blocks implements StateMachine {
     Thread applies = Thread.currentThread();
     try {
       long length = file.position();
-      InputStream in = Files.newInputStream(path); // Open now, since a restore replaces the file.
+      InputStream in = Files.newInputStream(path); // Open it now: a restore replaces the file.
       return new CapturedState() {
         @Override
         public void writeTo(OutputStream out) throws IOException {

@@ -116,7 +116,7 @@ final class DelayedPort {
               try {
                 task.run();
               } catch (IOException | InterruptedException closed) {
-                // The members notice that a connection has ended.
+                // Nothing to do: the members notice by themselves that the connection has ended.
               }
             },
             "delayed port");

@@ -4,7 +4,10 @@ import io.pekkoraft.failover.Report;
 import java.time.Duration;
 import java.util.List;
 
-/** The durations of operations, from reports of the form {@code KIND AT NANOS}. */
+/**
+ * The durations of operations, from reports of the form {@code KIND AT NANOS}, where AT is an
+ * operation's start time and NANOS is its duration.
+ */
 record Durations(List<Report> reports) {
 
   /** Returns the operations that began at or after the given time. */
@@ -16,7 +19,7 @@ record Durations(List<Report> reports) {
     return new Durations(reports.stream().filter(one -> nanos(one) > least.toNanos()).toList());
   }
 
-  /** Returns the operations that overlap with none of the others. */
+  /** Returns the operations that overlap with no operation in {@code others}. */
   Durations apartFrom(Durations others) {
     return new Durations(
         reports.stream()

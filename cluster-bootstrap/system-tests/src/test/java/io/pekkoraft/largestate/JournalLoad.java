@@ -50,7 +50,7 @@ final class JournalLoad {
     waiting.forEach(JournalLoad::await);
   }
 
-  /** Writes new ids one after the other. */
+  /** Writes new ids one after the other, and returns the median and p99 latency. */
   List<Long> timeWrites(long from) {
     return medianAndP99(sample -> await(write(from + sample, List.of())));
   }
@@ -61,7 +61,7 @@ final class JournalLoad {
     return medianAndP99(sample -> recover(random.nextLong(ids)));
   }
 
-  /** Measures from the start of a write until a live query by tag has its event. */
+  /** Measures the time from the start of a write until a live query by tag delivers its event. */
   List<Long> timeLiveQuery(long from) {
     String tag = "live-" + from;
     var seen =
@@ -97,7 +97,7 @@ final class JournalLoad {
     return client.write(id(number), 0, List.of(event));
   }
 
-  /** Consecutive numbers are spread over all keys, as UUIDs are. */
+  /** Hashes the number, so that consecutive ids are scattered over the key space, as UUIDs are. */
   private static String id(long number) {
     return "Order|" + Long.toHexString(new SplittableRandom(number).nextLong());
   }

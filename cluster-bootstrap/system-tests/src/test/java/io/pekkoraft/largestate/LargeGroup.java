@@ -34,7 +34,10 @@ final class LargeGroup implements AutoCloseable {
   /** Keeps the newcomer from taking the founders' CPU time, as if it had its own machine. */
   private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
 
-  /** Gives the proxy enough heap to avoid collections, which pause all links for tens of ms. */
+  /**
+   * Gives the {@link DelayedPort} proxy enough heap to avoid garbage collections, which pause all
+   * links for tens of milliseconds.
+   */
   private static final List<String> UNCOLLECTED =
       List.of("-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-Xmn448m", "-XX:+AlwaysPreTouch");
 
@@ -143,7 +146,10 @@ final class LargeGroup implements AutoCloseable {
     }
   }
 
-  /** Writes enough for the next snapshots to compact the log. Blocks alone add very little log. */
+  /**
+   * Writes enough entries for the next snapshots to compact the log. The commands that add blocks
+   * take very little space in the log.
+   */
   void writeLongLog() throws Exception {
     write(true);
     await("a long log", () -> leader().status().last() >= LONG_LOG);
@@ -156,7 +162,10 @@ final class LargeGroup implements AutoCloseable {
     }
   }
 
-  /** Kills the leader when the newcomer has fetched a third of a state of this size. */
+  /**
+   * Kills the leader when the newcomer has fetched a third of the state, whose size is {@code mib}
+   * MiB.
+   */
   void killLeaderDuringFetch(int mib) throws Exception {
     await(
         "a third of the snapshot", () -> newcomer.receivedBytes() > (long) mib * Blocks.BLOCK / 3);
@@ -173,7 +182,7 @@ final class LargeGroup implements AutoCloseable {
         });
   }
 
-  /** The reports of this kind, by all members so far. */
+  /** Returns the reports of the given kind that all members have sent so far. */
   List<Report> reports(String name) {
     return reports.stream().filter(report -> report.kind().equals(name)).toList();
   }
@@ -296,7 +305,8 @@ final class LargeGroup implements AutoCloseable {
     }
 
     /**
-     * Counts the distinct snapshots that this member began to fetch from members that still run.
+     * Counts the distinct snapshots that this member began to fetch. Only fetches from members that
+     * are still running count.
      */
     long fetches() throws IOException {
       return Files.readAllLines(log()).stream()

@@ -12,7 +12,7 @@ final class LargeJournal {
 
   private long unusedId;
 
-  /** The numbers below {@code ids} are left for {@link #fill}. */
+  /** Persistence ids are numbered. The numbers below {@code ids} are reserved for {@link #fill}. */
   LargeJournal(long ids) {
     unusedId = ids;
   }
@@ -72,7 +72,7 @@ final class LargeJournal {
         .until(() -> absent.appliedIndex() >= index);
   }
 
-  /** Returns the first of a million numbers that no id has yet. */
+  /** Reserves a million unused id numbers, and returns the first of them. */
   long newIds() {
     unusedId += 1_000_000;
     return unusedId;

@@ -53,7 +53,10 @@ final class LargeJournalProcess implements AutoCloseable {
             List.of(), options, LargeJournalMember.class, List.of(settings), log, answers::add);
   }
 
-  /** Every request in the process has a deadline, and the process ends if one fails. */
+  /**
+   * Sends a command to the process, and waits for the answer. This needs no timeout, because every
+   * request in the process has a deadline, and the process ends if a request fails.
+   */
   Report ask(String question) throws InterruptedException {
     ChildProcess asked = requireNonNull(process);
     asked.tell(question);
@@ -80,7 +83,7 @@ final class LargeJournalProcess implements AutoCloseable {
         .count();
   }
 
-  /** Returns the most memory that the process has had since its start, the heap included. */
+  /** Returns the peak resident memory of the process since its start, including the heap. */
   long peakResidentMib() throws IOException {
     Path status = Path.of("/proc/" + requireNonNull(process).pid() + "/status");
     return Files.readAllLines(status).stream()

@@ -75,11 +75,15 @@ class LargeStateIT {
       newcomer.start();
       group.write(true); // Returns once the newcomer's JVM has started.
       group.killLeaderDuringFetch(MIB);
-      assertThat(newcomer.status().applied()).as("when the leader was killed").isZero();
+      assertThat(newcomer.status().applied())
+          .as("the newcomer's applied index when the leader was killed")
+          .isZero();
       group.awaitVotes(newcomer);
       assertThat(since(began, group, "written")).as("writes meanwhile").isPositive();
       if (kind == StateKind.DURABLE) {
-        assertThat(since(began, group, "paused")).as("captures by the sender").isPositive();
+        assertThat(since(began, group, "paused"))
+            .as("captures of the state by the sender of the snapshot")
+            .isPositive();
       }
 
       group.write(false);
@@ -87,7 +91,7 @@ class LargeStateIT {
       newcomer.start();
       group.awaitAllApplied();
       requireAllWrites(group);
-      assertThat(newcomer.fetches()).as("snapshots that were begun").isEqualTo(1);
+      assertThat(newcomer.fetches()).as("snapshot fetches that the newcomer began").isEqualTo(1);
     }
   }
 

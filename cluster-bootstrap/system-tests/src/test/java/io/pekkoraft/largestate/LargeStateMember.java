@@ -43,7 +43,7 @@ final class LargeStateMember {
   }
 
   /**
-   * @param arguments its {@link StateKind}, a file for the state, and its settings
+   * @param arguments the {@link StateKind}, the file for the state, and the member's settings
    */
   public static void main(String[] arguments) throws IOException {
     Thread.currentThread()

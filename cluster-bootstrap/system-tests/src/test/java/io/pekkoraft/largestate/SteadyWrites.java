@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Writes 5 MB/s while its member leads, without waiting for replies. Reports {@code written AT
- * NANOS} or {@code failed AT NANOS OUTCOME}, measured from the time at which the write was due.
+ * Writes 5 MB/s while this process's member leads, without waiting for replies. Reports each write
+ * as {@code written AT NANOS} or {@code failed AT NANOS OUTCOME}, where AT is the time at which the
+ * write was due, and NANOS is how much later it ended.
  */
 final class SteadyWrites {
   static final int BYTES = 10_000;

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * Records counter operations and checks their linearizability. A duplicated or lost increment shows
- * in all later values. When a counter is retired, it is read once more and its history is checked.
- * Thread-safe.
+ * in all later values. Each counter is used for a limited number of operations. It is then read
+ * once more, and its history is checked. Thread-safe.
  */
 final class CheckedCounters {
   private static final int OPERATIONS_OF_A_COUNTER = 300;

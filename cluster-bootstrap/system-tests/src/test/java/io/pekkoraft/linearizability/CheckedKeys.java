@@ -17,8 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records key-value operations and checks their linearizability. A retired key's history is checked
- * and discarded when its last operation ends, so that a test can run for hours. Thread-safe.
+ * Records key-value operations and checks their linearizability. Each key is used for a limited
+ * number of operations. When the last of them ends, the key's history is checked and discarded, so
+ * that a test can run for hours. Thread-safe.
  */
 final class CheckedKeys {
   private static final int OPERATIONS_OF_A_KEY = 300;
@@ -163,9 +164,9 @@ final class CheckedKeys {
         violations.add(
             "a local read as of index "
                 + read.appliedIndex()
-                + " showed what was written at "
+                + " showed what was written at index "
                 + write.getKey()
-                + ", before "
+                + ", not the later write "
                 + newest);
       }
     }

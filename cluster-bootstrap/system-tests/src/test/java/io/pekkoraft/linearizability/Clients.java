@@ -99,7 +99,7 @@ public final class Clients implements AutoCloseable {
     await(nodes + " ready nodes", () -> ask("ready", "ready").number(0) >= nodes);
   }
 
-  /** Returns the number of acknowledged increments by session clients. */
+  /** Returns the number of acknowledged increments by the clients with exactly-once requests. */
   long additions() {
     return ask("additions", "additions").number(0);
   }

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code use N...}: restricts the clients to these nodes.
  *   <li>{@code pause}: reports the longest gap between replies, in ns, since the last such command.
  *   <li>{@code ready}: counts the nodes that have caught up.
- *   <li>{@code worst}: reports the highest latency since all nodes were ready, in ns and including
- *       retries, and the number of violations.
- *   <li>{@code stop}: stops the clients and reports the verdict.
+ *   <li>{@code worst}: reports the highest latency in ns, and the number of violations. Latency
+ *       includes retries, and is measured only once all nodes have been ready.
+ *   <li>{@code stop}: stops the clients, checks their histories and reports the result.
  * </ul>
  */
 final class ClientsProcess {
@@ -56,7 +56,9 @@ final class ClientsProcess {
   private final List<String> addresses;
   private final CheckedKeys keys;
 
-  /** The number of restarts of each node. Its local reads may go back in time after a restart. */
+  /**
+   * The number of restarts of each node. After a restart, a node's local reads may go back in time.
+   */
   private final AtomicLongArray runs;
 
   private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);

@@ -42,7 +42,7 @@ final class KeyValueHttp {
 
   /**
    * @param value the value in the node's local state, or null if the key is absent
-   * @param appliedIndex the value reflects at least the entries up to this index
+   * @param appliedIndex the node's applied index. The value reflects at least the entries up to it.
    */
   record Local(@Nullable String value, long appliedIndex) {}
 

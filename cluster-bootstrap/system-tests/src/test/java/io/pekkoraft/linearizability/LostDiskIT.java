@@ -54,7 +54,8 @@ class LostDiskIT {
    * towards a majority.
    */
   @Test
-  void under_load_an_old_copy_of_a_disk_is_put_back_and_nothing_is_lost() throws Exception {
+  void under_load_nothing_is_lost_when_a_member_restarts_on_an_old_copy_of_its_disk()
+      throws Exception {
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
         MemberProcesses members = new MemberProcesses(IDS, FOUNDERS, directory, network)) {
       for (int node = 0; node < FOUNDERS; node++) {
@@ -120,7 +121,7 @@ class LostDiskIT {
         awaitDataLossDetected(members, 1);
         awaitRecovered(members, 1);
 
-        members.kill(0); // the other two have all that was acknowledged
+        members.kill(0); // The other two have every acknowledged write.
         clients.ask("restarts 0", "noted");
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
         members.start(0);

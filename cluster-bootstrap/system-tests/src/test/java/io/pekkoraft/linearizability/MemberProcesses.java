@@ -28,7 +28,10 @@ public final class MemberProcesses implements AutoCloseable {
   /** The prefix of the persistence ids in a member's write-ahead log. */
   private static final String EVENT = "pekko-raft|";
 
-  /** JVM options for processes that run only for seconds, where C2 costs more than it saves. */
+  /**
+   * JVM options for processes that run only for seconds, in which the C2 compiler costs more time
+   * than it saves.
+   */
   public static final List<String> SHORT_LIVED =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 

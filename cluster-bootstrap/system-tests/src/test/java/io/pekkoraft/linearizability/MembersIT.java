@@ -35,7 +35,10 @@ class MembersIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  /** Enables packet loss. Returns an empty string on success, and otherwise the reason. */
+  /**
+   * Enables packet loss. Returns an empty string on success, and otherwise the reason why packet
+   * loss is unavailable.
+   */
   private static String lose(@Nullable Namespaces network) {
     if (network == null) {
       return "not covered: no network namespaces here";
@@ -54,7 +57,7 @@ class MembersIT {
   }
 
   @Test
-  void under_load_and_loss_every_member_is_replaced_and_nothing_acknowledged_is_lost()
+  void replacing_every_member_under_load_and_packet_loss_loses_no_acknowledged_write()
       throws Exception {
     List<Duration> pauses = new ArrayList<>();
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);

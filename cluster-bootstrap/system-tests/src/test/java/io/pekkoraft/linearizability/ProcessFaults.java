@@ -20,7 +20,7 @@ public final class ProcessFaults {
   public enum Kind {
     /** A graceful stop, followed by an immediate start. */
     RESTART,
-    /** {@code kill -9}; started again after a while. */
+    /** {@code kill -9}, followed by a start after a while. */
     KILL,
     /** SIGSTOP, and SIGCONT after a while. */
     PAUSE,
@@ -30,7 +30,7 @@ public final class ProcessFaults {
     DEAF,
     /** The others receive nothing from one member. */
     MUTE,
-    /** {@code kill -9} for all at once. */
+    /** {@code kill -9} of all members at once. */
     KILL_ALL
   }
 

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>{@code -Draft.processes.seconds=N}: the duration
  *   <li>{@code -Draft.processes.members=3,5}: the group sizes to test
  *   <li>{@code -Draft.processes.seed=S}: the seed for the faults
- *   <li>{@code -Draft.processes.progress=N}: the number of operations between most faults
+ *   <li>{@code -Draft.processes.progress=N}: the number of operations that the test usually waits
+ *       for before the next fault
  *   <li>{@code -Draft.processes.additions=N}: the minimum number of exactly-once increments
  * </ul>
  */

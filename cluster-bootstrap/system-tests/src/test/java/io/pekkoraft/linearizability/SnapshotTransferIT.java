@@ -114,7 +114,7 @@ class SnapshotTransferIT {
       int leader = leader(members);
       await("a part of the snapshot", log, () -> received() >= BYTES_BEFORE_KILL);
       members.kill(leader);
-      assertThat(received()).as("when the leader was killed").isPositive();
+      assertThat(received()).as("bytes received when the leader was killed").isPositive();
 
       assertThat(added.get()).as(Clients.tail(log)).contains("d votes");
       String newcomer = members.addresses().get(NEWCOMER);

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The alerts and the dashboard that the manual ships. */
+/** Tests the Prometheus alerts and the Grafana dashboard that come with the manual. */
 class AlertRulesTest {
   private static final Path ALERTS = Checkout.file("docs/operations/alerts.yaml");
   private static final Path DASHBOARD = Checkout.file("docs/operations/grafana.json");
@@ -48,7 +48,7 @@ class AlertRulesTest {
   }
 
   @Test
-  void the_dashboard_shows_a_meter_of_every_alert() throws IOException {
+  void for_every_alert_the_dashboard_shows_a_metric_that_the_alert_uses() throws IOException {
     List<String> shown = find("(pekko_raft_\\w+)", DASHBOARD);
     assertThat(find("(?s)expr:(.*?)labels:", ALERTS))
         .isNotEmpty()

@@ -7,7 +7,10 @@ import io.pekkoraft.product.ProductTrial;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Validates the mutant files that refer to the product's random test, without running them. */
+/**
+ * Validates the mutant files (deliberate bugs) that the random test of the whole product has to
+ * detect. It does not run the mutants.
+ */
 class ProductMutantsFitTest {
   @Test
   void each_mutant_names_an_invariant_and_a_valid_combination_of_features() throws IOException {

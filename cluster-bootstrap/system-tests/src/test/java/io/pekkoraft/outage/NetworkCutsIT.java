@@ -40,7 +40,8 @@ class NetworkCutsIT {
   private static final Duration WORST = Duration.ofSeconds(3);
 
   /**
-   * After a cut of this length, TCP's own exponential backoff would wait another 6 s to retransmit.
+   * After a network partition of this length, TCP's own exponential backoff would wait another 6 s
+   * to retransmit.
    */
   private static final Duration SHORT_CUT = Duration.ofSeconds(7);
 

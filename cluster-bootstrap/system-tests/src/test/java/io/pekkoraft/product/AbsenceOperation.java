@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A member of a large ledger stays down while the others take snapshots, restart and suffer faults.
- * When it returns, it has to catch up from the log that they have kept for it.
+ * Keeps one member of the {@link Ledger} group down while the others take snapshots, restart and
+ * suffer faults. The ledger's state is large, so the others keep their log for that member. When
+ * the member returns, it has to catch up from that log, without a snapshot.
  */
 final class AbsenceOperation implements Operation {
 

@@ -40,13 +40,19 @@ final class AppProcess {
   /** This process's current member of the ledger group, or a remote client. */
   RaftClient client;
 
-  /** Unused in a client and in a witness. */
+  /** This process's state machine of the ledger group. Unused in a client and in a witness. */
   Ledger ledger;
 
-  /** Whether the application has stopped its ledger member, which then need not serve requests. */
+  /**
+   * Whether the application has stopped its ledger member. If so, the process need not serve ledger
+   * requests.
+   */
   boolean isLedgerStopped;
 
-  /** Unused in a client, in a witness, and in a mix without structures. */
+  /**
+   * This process's state machine of the structures group. Unused in a client, in a witness, and in
+   * a run whose {@link Mix} has no structures.
+   */
   final Structures structuresState = new Structures();
 
   final HeldAtShutdown held;
@@ -63,7 +69,7 @@ final class AppProcess {
   /** The group that serves each expected kind of request. */
   private final Map<String, Group> groups = new TreeMap<>();
 
-  /** Counts only the time in which the process ran. */
+  /** The time for which the process has run, excluding pauses. */
   private long ranMillis;
 
   private boolean isEnding;
@@ -104,7 +110,10 @@ final class AppProcess {
     isLedgerStopped = false;
   }
 
-  /** A probe may come before the application has started its groups. */
+  /**
+   * Checks that the process is not ready yet. A readiness probe may arrive before the application
+   * has started its groups.
+   */
   private static void requireNotReady(Run run, Node node, ActorSystem<?> system) {
     RaftHealth health = PekkoRaft.get(system).health().toCompletableFuture().getNow(null);
     run.require(
@@ -144,14 +153,17 @@ final class AppProcess {
     return Objects.requireNonNull(replicated, "this mix has no replicated state");
   }
 
-  /** The application keeps its handle of the ledger, even after a deletion. */
+  /**
+   * Returns this process's member of the group. For the ledger, it returns the handle that the
+   * application keeps even after the group has been deleted.
+   */
   RaftMember member(Group group) {
     return group == Group.LEDGER
         ? (RaftMember) client
         : PekkoRaft.get(system).group(group.id).orElseThrow();
   }
 
-  /** False for a partition that is placed on other nodes. */
+  /** Returns false for a journal partition that is placed only on other nodes. */
   boolean hosts(Group group) {
     return run.mix.groups.contains(group) || PekkoRaft.get(system).group(group.id).isPresent();
   }
@@ -170,7 +182,10 @@ final class AppProcess {
     isEnding = true;
   }
 
-  /** Runs a task in this process: later if the process is paused, and never if it has ended. */
+  /**
+   * Runs a task in this process after the given delay. The task runs later if the process is
+   * paused, and never if it has ended.
+   */
   void after(long millis, Runnable task) {
     after(millis, this::isAlive, task);
   }
@@ -222,7 +237,10 @@ final class AppProcess {
     then(answer, handler);
   }
 
-  /** Handles the result of a stage. No exception is swallowed. */
+  /**
+   * Passes the result of a {@link CompletionStage} to the handler. An exception is reported as a
+   * problem of the run.
+   */
   <T> void then(CompletionStage<T> stage, Consumer<T> handler) {
     Thread simulation = Thread.currentThread();
     var unused =
@@ -251,7 +269,7 @@ final class AppProcess {
   <T> T ask(Supplier<CompletionStage<T>> question) {
     CompletableFuture<T> answer = begin(question);
     if (!run.await(30_000, answer::isDone)) {
-      run.fail(Invariant.DEADLINES, "a question at " + node + " has not ended");
+      run.fail(Invariant.DEADLINES, "a call at " + node + " has not ended");
     }
     return answer.join();
   }
@@ -280,7 +298,9 @@ final class AppProcess {
     served.merge(kind, beganNanos, Math::max);
   }
 
-  /** Returns the kinds of request with a success that began at or after the given time. */
+  /**
+   * Returns each kind of request for which a successful request began at or after the given time.
+   */
   List<String> servedSince(long since) {
     return served.keySet().stream()
         .filter(kind -> served.getOrDefault(kind, -1L) >= since)

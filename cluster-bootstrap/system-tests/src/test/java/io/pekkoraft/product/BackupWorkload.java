@@ -2,7 +2,10 @@ package io.pekkoraft.product;
 
 import java.time.Duration;
 
-/** Takes backups on all members. Each backup must contain every write confirmed before it began. */
+/**
+ * Takes backups on all members. Each backup must contain every write that was confirmed before the
+ * backup began.
+ */
 record BackupWorkload(Run run) implements Workload {
 
   @Override

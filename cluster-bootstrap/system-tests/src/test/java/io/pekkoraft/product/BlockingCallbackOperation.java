@@ -4,7 +4,10 @@ import io.pekkoraft.api.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A callback proposes a command and blocks until that is answered, as {@code join()} does. */
+/**
+ * Runs a callback that proposes a command and then blocks, as {@code join()} does. The command must
+ * be answered while the callback is blocked.
+ */
 final class BlockingCallbackOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 

@@ -5,7 +5,8 @@ import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
 /**
- * Overflows the group's change history with writes to one map. Watches of other maps must survive.
+ * Writes so many keys to one map that the group's history of changes, from which watches read,
+ * overflows. Watches of other maps must survive.
  */
 final class BulkLoadOperation implements Operation {
   private static final int STEPS = 11;

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A session sends thousands of commands a second, and its node is isolated for one millisecond. */
+/**
+ * Sends thousands of commands a second through one session, and isolates the session's node for one
+ * millisecond.
+ */
 final class BurstOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MILLIS = 400;
@@ -46,7 +49,7 @@ final class BurstOperation implements Operation {
                       run.require(
                           !(outcome instanceof Outcome.Overloaded),
                           Invariant.NOBODY_STARVES,
-                          () -> node + " was refused below max-requests");
+                          () -> node + " was refused a request although it was below max-requests");
                       open.remove(command);
                     }));
       }

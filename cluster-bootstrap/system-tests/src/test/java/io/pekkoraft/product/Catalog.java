@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * All features, workloads, operations and faults. {@link Rules} defines their valid combinations.
+ * Lists all features, workloads, operations and faults that a run of the random test can have.
+ * {@link Rules} defines their valid combinations.
  */
 final class Catalog {
   static final Workload.Kind PLACEMENT =
@@ -46,7 +47,7 @@ final class Catalog {
           IdleWorkload.kind("a lightly used group", 0.5, Group.LIGHTLY_USED, 2_000),
           CrowdWorkload.KIND);
 
-  /** Each of the first three rounds has one of these. */
+  /** Each of a run's first three rounds performs one of these operations. */
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
@@ -72,12 +73,15 @@ final class Catalog {
           new BulkLoadOperation(),
           new BlockingCallbackOperation());
 
-  /** Some runs go on with a fourth round, which stops the ledger's group in running processes. */
+  /**
+   * The operations for the fourth round, which only some runs have. They stop the {@link Ledger}
+   * group while the processes keep running.
+   */
   static final List<Operation> GROUP_OPERATIONS =
       List.of(
           new GroupRestartOperation(), new MemberDeletionOperation(), new GroupDeletionOperation());
 
-  /** The operations for the fifth round, which always follows a fourth one. */
+  /** The operations for the fifth round. Every run with a fourth round also has a fifth. */
   static final List<Operation> FINAL_OPERATIONS =
       List.of(
           new InterruptedDeletionOperation(),
@@ -98,7 +102,10 @@ final class Catalog {
           .flatMap(List::stream)
           .toList();
 
-  /** The names of the options that apply to a whole run. A sweep must cover each valid pair. */
+  /**
+   * The names of the options that apply to a whole run. A {@link Sweep} over many seeds must cover
+   * each valid pair of them.
+   */
   static final List<String> FEATURES =
       Stream.concat(
               Stream.<Enum<?>[]>of(Mix.Founders.values(), Mix.Fourth.values(), Mix.Feature.values())

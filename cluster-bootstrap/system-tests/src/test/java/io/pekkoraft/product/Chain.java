@@ -9,7 +9,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /**
  * The state of {@link ReplicatedWorkload}.
  *
- * @param marks an empty set, which the serializer always reads back as a {@code HashSet}
+ * @param marks an empty set. The serializer always reads it back as a {@code HashSet}, so a state
+ *     with a {@code LinkedHashSet} differs from its deserialized copy.
  * @param isSpoiled whether the serializer throws when writing this state
  */
 record Chain(long hash, Set<Long> marks, boolean isSpoiled) {

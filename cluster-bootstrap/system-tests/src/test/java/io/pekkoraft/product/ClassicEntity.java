@@ -18,9 +18,10 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A classic persistent actor for which all processes compete. Unlike a typed entity, it can delete
- * all its events and persist again immediately. It also saves and deletes snapshots at any time,
- * even after another instance has taken over. Each event's payload is its sequence number.
+ * A classic persistent actor that all processes run under the same persistence id, so its instances
+ * compete. Unlike a typed entity, it can delete all its events and persist again immediately. It
+ * also saves and deletes snapshots at any time, even after another instance has taken over. Each
+ * event's payload is its sequence number.
  */
 final class ClassicEntity {
   private static final String ID = "Cart|contested";
@@ -63,7 +64,7 @@ final class ClassicEntity {
     return newest;
   }
 
-  /** The instances in one process. Each starts after the previous one has ended. */
+  /** Runs the entity in one process. Each instance starts after the previous one has ended. */
   private final class Slot {
     private final AppProcess process;
     private @Nullable ActorRef instance;
@@ -88,7 +89,7 @@ final class ClassicEntity {
   private final class Cart extends AbstractPersistentActor {
     private final Slot slot;
 
-    // The history at the time when this instance started.
+    // The writes and deletions that were known when this instance started.
     private final Known known = present();
     private final long writtenBefore = known.written;
     private final long deletedBefore = known.deleted;

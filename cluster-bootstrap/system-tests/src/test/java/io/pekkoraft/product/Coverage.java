@@ -13,8 +13,9 @@ import java.util.stream.LongStream;
 /** The permitted pairs of features that have not yet occurred together in a run. */
 final class Coverage {
   /**
-   * The situation that proves that a feature was exercised. Other workloads need no evidence,
-   * because a round ends only after every workload has made progress.
+   * For some features, the {@link Situation} that proves that a run has exercised the feature. The
+   * workloads that are not listed need no such proof, because a round ends only after every
+   * workload has made progress.
    */
   private static final Map<String, Situation> EVIDENCE =
       Map.of(
@@ -35,7 +36,10 @@ final class Coverage {
         .forEach(missing::add);
   }
 
-  /** Returns the features of a run that has passed, without those that had no effect in it. */
+  /**
+   * Returns the features that a successful run has exercised. Features that had no effect in the
+   * run are left out.
+   */
   static List<String> exercised(Mix mix, Map<String, Integer> counts) {
     return mix.features().stream()
         .filter(
@@ -59,8 +63,8 @@ final class Coverage {
   }
 
   /**
-   * Searches a few thousand seeds, starting at {@code first}, for the one with the most missing
-   * pairs.
+   * Searches a few thousand seeds, starting at {@code first}, for the one that would cover the most
+   * missing pairs.
    */
   OptionalLong bestSeedFrom(long first) {
     record Candidate(long seed, long gain) {}

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Simulates many additional groups by taking turns at the process's {@link Pacer}s, so that the
- * real groups have to queue for their starts, formation requests and elections.
+ * Simulates many additional groups by filling the queues of the process's {@link Pacer}s, which
+ * limit how many groups work at once. The real groups then have to wait for their starts, formation
+ * requests and elections.
  */
 final class CrowdWorkload {
 

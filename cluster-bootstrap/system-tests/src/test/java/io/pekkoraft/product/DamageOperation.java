@@ -5,7 +5,10 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.structures.RaftMap;
 import java.time.Duration;
 
-/** Damages the log of a running member, which should detect that and rejoin without a restart. */
+/**
+ * Damages the log of a running member. The member should detect the damage and rejoin without a
+ * restart.
+ */
 final class DamageOperation implements Operation {
   private static final int FILLER_BYTES = 12_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -32,10 +35,10 @@ final class DamageOperation implements Operation {
       makeGarbage(run, process);
     }
     if (incarnation(process) == before) {
-      run.story.tell(node + " has not noticed, and is restarted");
+      run.story.tell(node + " has not noticed the damage, and is restarted");
       run.deployment.restart(node);
     } else {
-      run.story.tell(node + " returns inside its process");
+      run.story.tell(node + " rejoins without a restart");
       run.story.reached(Situation.RETURN_INSIDE_PROCESS);
     }
   }
@@ -45,7 +48,8 @@ final class DamageOperation implements Operation {
   }
 
   /**
-   * Triggers a log cleanup, which rereads old segments. Avoids compacting the ledger if possible.
+   * Triggers a log cleanup, which rereads old segments. If the run has a structures group, it
+   * writes to that group, so that the log of the {@link Ledger} group is not compacted.
    */
   private static void makeGarbage(Run run, AppProcess process) {
     boolean hasStructures = run.mix.groups.contains(Group.STRUCTURES);

@@ -17,7 +17,10 @@ final class Deployment {
   private final Run run;
   private final NodeConfig configs;
 
-  /** After a move the log contains a stale address, so every node must list all members. */
+  /**
+   * Whether a node has moved to another machine. The log then contains a stale address, so every
+   * node must list all members.
+   */
   private boolean hasMoved;
 
   Deployment(Run run) {
@@ -49,8 +52,8 @@ final class Deployment {
   }
 
   /**
-   * Sets the member lists: the founders for a founder, itself and node a for a joiner, and nodes a
-   * to c for the client.
+   * Sets the member list of each node. A founder lists all founders, a joining node lists itself
+   * and node a, and the client lists nodes a to c.
    */
   void configureFirstStart() {
     List<Node> founders = nodes.subList(0, run.mix.founders == Mix.Founders.GROWN_FROM_ONE ? 1 : 3);
@@ -81,7 +84,9 @@ final class Deployment {
     return node.joins + " " + node.listed;
   }
 
-  /** Returns whether a member has changed its address, so that the founders may not find it. */
+  /**
+   * Returns whether a member has changed its address. If so, the founders may be unable to find it.
+   */
   boolean hasMoved() {
     return hasMoved;
   }
@@ -151,7 +156,10 @@ final class Deployment {
     run.operator.started(node);
   }
 
-  /** To be called when the founders have started new groups. */
+  /**
+   * Forms the groups, if this run requires an operator to do so. Call it after the founders have
+   * started new groups.
+   */
   void formIfExplicit() {
     if (run.mix.has(Mix.Feature.EXPLICIT_FORMING)) {
       form();
@@ -206,7 +214,10 @@ final class Deployment {
     start(node);
   }
 
-  /** Copies a data directory to a new machine. The others learn of it at their next start. */
+  /**
+   * Copies a data directory to a new machine. The other nodes learn the new address at their next
+   * start.
+   */
   void move(Node node) {
     kill(node);
     Machine old = node.machine;
@@ -220,11 +231,13 @@ final class Deployment {
 
   /**
    * Kills all members before the groups are replaced, and waits for their leases to expire, as the
-   * manual requires. The remote client keeps running.
+   * manual requires. The remote client keeps running. The members will restart with the new
+   * release, because a replaced group begins with one member, and {@link OldRelease} cannot make a
+   * sole member act as an old one.
    */
   void stopAllMembers() {
     members().forEach(this::kill);
-    run.oldRelease.upgradeAtNextStart(); // A sole member cannot imitate the old release.
+    run.oldRelease.upgradeAtNextStart();
     run.story.tell("all members are killed");
     run.elapse(AppProcess.TIME_TO_LIVE.toMillis() + 500);
   }

@@ -20,9 +20,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a Cluster node in each process, with the real arbiter, agent and gate, and one gated actor.
- * A node that ends restarts in the same process, so that the run's other operations are not
- * disturbed. In some runs, one node leaves while its singleton is busy.
+ * Runs a simulated Cluster node in each process, with the product's real downing actors and one
+ * actor whose mailbox is the gate. When a node ends, a new one starts in the same process, so that
+ * the run's other operations are not disturbed. In some runs, one node leaves while its singleton
+ * is busy.
  */
 final class DowningWorkload implements Workload {
   static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
@@ -30,8 +31,9 @@ final class DowningWorkload implements Workload {
       "downing { mode = grant-only, stop-after = 3 s, heal-within = 3 s }\n";
 
   /**
-   * Longer than the wait for an idle leaving node, and shorter than the removal margin despite
-   * clock drift.
+   * How long the singleton of the leaving node stays busy. This is longer than the others would
+   * wait for an idle node that leaves. Even with clock drift, it is shorter than the removal
+   * margin, which is how long they wait for a busy node.
    */
   private static final long BUSY_NANOS = 2_400_000_000L;
 
@@ -44,7 +46,7 @@ final class DowningWorkload implements Workload {
   private final Set<ClusterNode> expelled = new HashSet<>();
   private long lastUid;
 
-  /** The number of ticks of running nodes that remain until a node leaves. */
+  /** The countdown until a node leaves. Each tick of a running node decrements it. */
   private long ticksUntilLeave;
 
   private @Nullable Instance leaver;
@@ -160,7 +162,10 @@ final class DowningWorkload implements Workload {
         && !run.world.network().isCut(there, here);
   }
 
-  /** A later epoch may admit a node that was expelled before it had ever run. */
+  /**
+   * Records an expulsion, but only if the node has run. A node that was expelled before it ever ran
+   * may be admitted in a later epoch.
+   */
   private void onExpulsion(Expulsion expulsion) {
     if (haveRun.contains(expulsion.node()) && expelled.add(expulsion.node())) {
       run.story.tell(expulsion.toString());

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class Draw {
   private static final int ROUNDS = 3;
 
-  /** The share of the runs that go on with two more rounds. */
+  /** The fraction of runs that have a fourth and a fifth round. */
   private static final double GROUP_ROUNDS_SHARE = 0.3;
 
   private static final double JOURNAL_ROUND_SHARE = 0.2;
@@ -34,7 +34,10 @@ final class Draw {
     return new Draw(seed).mix();
   }
 
-  /** Returns only the features that {@link #of} would choose, which is faster. */
+  /**
+   * Returns the features that {@link #of} would choose. It is faster, because it chooses no faults
+   * or operations.
+   */
   static List<String> featuresOf(long seed) {
     Draw draw = new Draw(seed);
     draw.addFeatures();

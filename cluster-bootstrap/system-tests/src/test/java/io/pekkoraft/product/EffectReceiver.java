@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An external system that receives effects. It deduplicates them by id, and outlives the groups.
+ * An external system that receives effects. It deduplicates them by id, and keeps its records when
+ * a group is replaced.
  */
 final class EffectReceiver {
   private final Run run;
@@ -28,7 +29,12 @@ final class EffectReceiver {
           earlier == command,
           Invariant.EFFECT_IDS,
           () ->
-              "the effects of the commands " + earlier + " and " + command + " are " + effect.id());
+              "the effects of the commands "
+                  + earlier
+                  + " and "
+                  + command
+                  + " both have the id "
+                  + effect.id());
     }
   }
 

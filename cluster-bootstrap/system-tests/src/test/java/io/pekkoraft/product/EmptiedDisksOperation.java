@@ -48,7 +48,8 @@ final class EmptiedDisksOperation implements Operation {
   }
 
   /**
-   * The operator may not know which disks are empty, and may pass them to the tool in any order.
+   * The operator may not know which disks are empty, and may pass empty and surviving disks to the
+   * recovery tool in any order.
    */
   private static List<Node> withEmptyDisks(Run run, List<Node> survivors, List<Node> emptied) {
     List<Node> named = new ArrayList<>(survivors);

@@ -39,7 +39,7 @@ final class EntityInstance {
 
   /**
    * @param id its persistence id
-   * @param deletes whether it deletes the events before its older snapshot
+   * @param deletes whether it deletes the events up to the older of the two snapshots that it keeps
    * @param isContested whether other processes run it too
    */
   record Kind(String id, boolean deletes, boolean isContested) {}
@@ -56,7 +56,7 @@ final class EntityInstance {
   private final LongConsumer onConfirmed;
   private final Duration timeout;
 
-  // The history at the time when this instance started.
+  // These three fields record the state of the JournalHistory when this instance started.
   private final int era;
   private final long began;
   private final Written before;
@@ -88,7 +88,7 @@ final class EntityInstance {
     began = history.nextMoment();
     before = history.stored(kind.id);
     full = new FullJournal(run, process, kind.id);
-    beginStep("a recovery", timeout.multipliedBy(3)); // the snapshot, the fence and the events
+    beginStep("a recovery", timeout.multipliedBy(3)); // A recovery makes three requests.
     parent =
         process.system.systemActorOf(
             Behaviors.setup(this::supervise), "entity" + began, Props.empty());

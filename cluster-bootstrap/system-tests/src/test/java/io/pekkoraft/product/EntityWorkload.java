@@ -39,12 +39,18 @@ final class EntityWorkload implements Workload {
         && run.mix.stream("wrong clocks").nextBoolean();
   }
 
-  /** A timeout of 2 s is shorter than many faults, and so produces unknown outcomes. */
+  /**
+   * Returns 2 s or 10 s. The 2 s timeout is shorter than many faults, and so produces unknown
+   * outcomes.
+   */
   static Duration requestTimeout(Mix mix) {
     return Duration.ofSeconds(mix.stream("request timeout").nextBoolean() ? 2 : 10);
   }
 
-  /** Ids that differ only in their last character would be in one partition. */
+  /**
+   * Returns the persistence id of the node's own entity. With partitions, the id gets a suffix,
+   * because ids that differ only in their last character would all be in one partition.
+   */
   static String ownId(Mix mix, Node node) {
     return EntityInstance.TYPE
         + "|"
@@ -74,14 +80,16 @@ final class EntityWorkload implements Workload {
         .toList();
   }
 
-  /** The instances of one entity in one process. Each starts after the previous one has ended. */
+  /** Runs one entity in one process. Each instance starts after the previous one has ended. */
   private final class Slot {
     private final AppProcess process;
     private final EntityInstance.Kind kind;
     private final LongConsumer onConfirmed;
     private @Nullable EntityInstance instance;
 
-    /** The time since which the entity has only failed beside a good health, or -1. */
+    /**
+     * The time since which the entity has kept failing while the node reports good health, or -1.
+     */
     private long unreportedSince = -1;
 
     Slot(AppProcess process, EntityInstance.Kind kind, LongConsumer onConfirmed) {
@@ -95,7 +103,10 @@ final class EntityWorkload implements Workload {
       onConfirmed.accept(began);
     }
 
-    /** A node may need one request timeout and a few seconds to confirm a failure. */
+    /**
+     * Checks that a node does not keep reporting good health while its entity fails. The node may
+     * need one request timeout and a few seconds to confirm the failure.
+     */
     private void checkAfterFailure(RaftHealth health) {
       long faultsEnded = run.service.checkBegan();
       if (faultsEnded < 0 || !health.equals(RaftHealth.GOOD)) {

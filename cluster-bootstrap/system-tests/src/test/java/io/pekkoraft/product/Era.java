@@ -48,7 +48,7 @@ final class Era {
     run.require(
         has(known),
         Invariant.ONE_HISTORY,
-        () -> by + " has " + state + ", but the group has or must keep another " + other);
+        () -> by + " has " + state + ", but at that position the group has or must keep " + other);
     for (State next : added) {
       states.add(next);
       run.require(

@@ -15,7 +15,8 @@ final class ErasureOperation implements Operation {
   private static final String SECRET = "a secret of the customer";
 
   /**
-   * Long enough for an abandoned backup's files to expire and many small segments to be rewritten.
+   * How long an erasure may take. This is enough for the files of an abandoned backup to expire,
+   * and for many small log segments to be rewritten.
    */
   private static final Duration WAIT = Duration.ofMinutes(2);
 
@@ -53,7 +54,10 @@ final class ErasureOperation implements Operation {
     }
   }
 
-  /** Returns false if earlier rounds have left copies that only an operator may delete. */
+  /**
+   * Erases the id, and returns whether the erasure is complete. It stays incomplete if earlier
+   * rounds have left copies of the data that only an operator may delete.
+   */
   private static boolean eraseFully(Run run) {
     for (int attempt = 0; attempt < 2; attempt++) {
       Erasure erasure =
@@ -97,7 +101,10 @@ final class ErasureOperation implements Operation {
         .toList();
   }
 
-  /** Compares the events, then the snapshots, and then the state. */
+  /**
+   * Checks the items stored for the id. {@code expected} lists the events, then the snapshots, and
+   * then the durable state.
+   */
   private static void requireItems(Run run, String id, List<String> expected, Invariant invariant) {
     List<StoredItem> items = new ArrayList<>();
     items.addAll(run.operator.ask("events", admin -> admin.events(id, 1, 10)).items());

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks between rounds that leader balancing gives each process an equal share of the leaders. */
+/**
+ * Checks, between the rounds of a {@link Run}, that leader balancing gives each process an equal
+ * share of the leaders.
+ */
 final class EvenLeaders {
   /** After failed transfers, the balancer backs off from a process for up to 64 s. */
   private static final long LIMIT_NANOS = 70_000_000_000L;
@@ -19,8 +22,8 @@ final class EvenLeaders {
   private EvenLeaders() {}
 
   /**
-   * Waits until the leaders are balanced, so no transfer disturbs later checks. Requires healthy
-   * groups.
+   * Waits until the leaders are balanced, so that no leadership transfer disturbs later checks. The
+   * groups must be healthy.
    */
   static void check(Run run) {
     if (!run.mix.has(Mix.Feature.SPREADING)) {

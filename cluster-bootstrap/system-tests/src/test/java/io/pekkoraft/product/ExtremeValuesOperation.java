@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Requests with values at the ends of their ranges. Afterwards snapshots still have to work. */
+/** Sends requests with values at the ends of their ranges. Snapshots must still work afterwards. */
 final class ExtremeValuesOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final List<Duration> LONG_TIMES =

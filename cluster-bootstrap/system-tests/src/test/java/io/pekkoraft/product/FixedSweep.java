@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 
 /**
  * The seeds that every commit runs. Together they draw each permitted pair of features, and each
- * operation and fault: {@code DrawTest} checks that, and proposes further seeds if they do not.
- * Each part has a test class of its own, so that several JVMs can share the work.
+ * operation and fault: {@code DrawTest} checks that, and proposes further seeds if they do not. The
+ * seeds are split into three parts, each with its own test class, so that several JVMs can share
+ * the work.
  */
 final class FixedSweep {
   static final FixedSweep FIRST =
@@ -39,8 +40,8 @@ final class FixedSweep {
 
   /**
    * Runs this part, and checks that it exercises its pairs of features and reaches the given
-   * situations. Any timing change alters a seed's run, so extra seeds are tried for goals that were
-   * missed.
+   * situations. Any change of timing in the product alters a seed's run, so a pair or a situation
+   * may be missed. The method then tries extra seeds to reach it.
    *
    * @param situations maps each required situation to a feature or operation that it depends on
    */

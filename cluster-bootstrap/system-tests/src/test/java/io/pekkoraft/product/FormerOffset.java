@@ -9,8 +9,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * An offset from an earlier {@link Era}. The journal must reject it if and only if its event was
- * lost.
+ * A query offset from an earlier {@link Era}. The journal must reject the offset if and only if the
+ * event at that offset was lost when the journal was replaced.
  */
 record FormerOffset(Run run, int era, Offset offset, Stored origin) {
 
@@ -33,7 +33,10 @@ record FormerOffset(Run run, int era, Offset offset, Stored origin) {
         });
   }
 
-  /** Waits until a recovery of the entity has shown whether the event is kept. */
+  /**
+   * Checks the journal's answer to the query, as soon as a recovery of the entity has shown whether
+   * the event was kept.
+   */
   private void judge(AppProcess process, int asked, boolean isRefused) {
     JournalHistory history = run.journal;
     if (asked != history.era()) {

@@ -8,11 +8,13 @@ enum Group {
   LEDGER("ledger"),
   STRUCTURES("structures"),
   COORDINATION("coordination"),
-  /** Runs the definition of {@link ReplicatedWorkload}. */
+  /** Holds the replicated state that {@link ReplicatedWorkload} uses. */
   REPLICATED("replicated"),
   /** The replicated journal of Pekko Persistence. */
   JOURNAL("journal"),
-  /** These four take the place of {@link #JOURNAL} if it has partitions. */
+  /**
+   * This group and the next three take the place of {@link #JOURNAL} if the journal has partitions.
+   */
   PARTITION_0("journal-0-of-4"),
   PARTITION_1("journal-1-of-4"),
   PARTITION_2("journal-2-of-4"),

@@ -16,7 +16,9 @@ final class GroupControl {
 
   private GroupControl() {}
 
-  /** Stops the ledger's group on these nodes at the same time, and waits until that is done. */
+  /**
+   * Stops the {@link Ledger} group on these nodes at the same time, and waits until that is done.
+   */
   static void stopLedger(Run run, List<Node> nodes) {
     run.service.disturb();
     run.story.tell("the ledger is stopped at " + nodes);
@@ -42,7 +44,8 @@ final class GroupControl {
   private static void requireAliveButNotReady(Run run, Node node) {
     AppProcess process = node.process();
     RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());
-    // A process that has left its Cluster needs a restart, whatever its groups do.
+    // A process that has left its Cluster needs a restart, so it is not alive, whatever state its
+    // groups are in.
     boolean isInCluster = !health.reason().contains("stops its entities and singletons for good");
     run.require(
         health.alive() == isInCluster && !health.ready(),
@@ -56,8 +59,8 @@ final class GroupControl {
   }
 
   /**
-   * Deletes a stopped group. Retries, since this is refused until the others know of the member's
-   * removal.
+   * Deletes a stopped group. The deletion is retried, because it is refused until the other members
+   * know that this member has been removed.
    */
   static void delete(Run run, Node node, String group) {
     AppProcess process = node.process();

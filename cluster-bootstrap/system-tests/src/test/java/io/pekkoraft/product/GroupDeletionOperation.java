@@ -3,7 +3,7 @@ package io.pekkoraft.product;
 import java.util.List;
 
 /**
- * Deletes the ledger group on all nodes and forms an empty one, while the other groups keep
+ * Deletes the {@link Ledger} group on all nodes and forms an empty one, while the other groups keep
  * running.
  */
 final class GroupDeletionOperation implements Operation {

@@ -3,8 +3,9 @@ package io.pekkoraft.product;
 import java.util.List;
 
 /**
- * Stops and restarts ledger members inside running processes. While one member is stopped, all
- * other members and groups must keep serving. After its restart, that member must serve again.
+ * Stops and restarts members of the {@link Ledger} group inside running processes. While one member
+ * is stopped, all other members and groups must keep serving. After its restart, that member must
+ * serve again.
  */
 final class GroupRestartOperation implements Operation {
 

@@ -8,8 +8,8 @@ import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import java.util.List;
 
 /**
- * Lets the reads of the journal's stores hang, so that no entity can recover although all members
- * look healthy. The health of a node must say so.
+ * Makes all reads from the journal's stores hang, so that no entity can recover although all
+ * members look healthy. A node's health check must report the problem.
  */
 final class HangingReadsOperation implements Operation {
   private static final String ID = "Visitor|1";
@@ -23,7 +23,7 @@ final class HangingReadsOperation implements Operation {
   public void perform(Run run) {
     List<Node> nodes = run.deployment.users();
     AppProcess process = run.any(nodes).process();
-    // A process's first check needs the stores, so it must come before they hang.
+    // A process's first health check reads from the stores, so it must run before the reads hang.
     boolean wasGood = isGood(process);
     run.service.disturb();
     run.story.tell("the reads of the journal's stores hang");
@@ -43,7 +43,10 @@ final class HangingReadsOperation implements Operation {
     return process.ask(() -> PekkoRaft.get(process.system).health()).equals(RaftHealth.GOOD);
   }
 
-  /** The pause and the second timeout give the node time to confirm the first failure. */
+  /**
+   * Returns whether two recoveries in a row fail. The pause between them, and the second recovery's
+   * timeout, give the node time to confirm the first failure.
+   */
   private static boolean keepsFailing(Run run, AppProcess process) {
     boolean hasFailed = failsToRecover(process);
     run.elapse(2_000);

@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the locks, permits and ephemeral keys of one process. A graceful shutdown must release
- * them, unless it times out waiting for the group, or the member through which they were acquired
- * has failed.
+ * them, with two exceptions: the shutdown times out waiting for the group, or the member through
+ * which they were acquired has failed.
  */
 final class HeldAtShutdown {
-  /** Slightly below the shutdown's wait for the group, given the timeouts in {@link NodeConfig}. */
+  /**
+   * Slightly less than the time for which a shutdown waits for the group, given the timeouts in
+   * {@link NodeConfig}.
+   */
   private static final long WAIT_NANOS = 350_000_000;
 
   private final Run run;
@@ -76,7 +79,10 @@ final class HeldAtShutdown {
     return member.isOutOfService() ? null : member.run();
   }
 
-  /** One member is enough, because the others may lag. */
+  /**
+   * Returns whether the group has released the grant. It is enough that one member shows the
+   * release, because the others may lag.
+   */
   private boolean isFreed(Grant grant) {
     byte[] query = Layout.query(grant.where);
     return run.deployment.select(node -> node.hasState() && node.newestProcess != null).stream()

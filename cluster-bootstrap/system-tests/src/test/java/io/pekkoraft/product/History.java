@@ -45,8 +45,8 @@ final class History {
   }
 
   /**
-   * The hash includes the version, so members diverge if they apply a command with different
-   * versions.
+   * Returns the state after the command. The state's hash includes the state machine version, so
+   * members diverge if they apply one command with different versions.
    */
   State apply(State before, long command, int version) {
     long hash = new SplittableRandom(before.hash + 31 * command + version).nextLong();
@@ -65,7 +65,7 @@ final class History {
     run.require(
         !(refused.containsKey(command) && applied.contains(command)),
         Invariant.TRUE_ANSWERS,
-        () -> "command " + command + " was applied, and answered with " + refused.get(command));
+        () -> "command " + command + " was applied, but answered with " + refused.get(command));
   }
 
   /** Proposes a command that is never proposed again, and checks its outcome. */

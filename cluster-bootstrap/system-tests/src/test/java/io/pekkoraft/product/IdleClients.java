@@ -11,11 +11,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps remote clients idle during operations and faults, and uses one of them for the first time
- * after each round. Active only in runs with the feature {@code SLEEP}.
+ * Keeps remote clients idle during operations and faults, and, after each round of a {@link Run},
+ * sends the first request through one of them. Active only in runs with the feature {@code SLEEP}.
  */
 final class IdleClients {
-  /** Enough clients in one process to reach the longest polling interval. */
+  /**
+   * The more idle clients a process has, the less often each polls its group. This number is enough
+   * to reach the longest polling interval.
+   */
   private static final int CLIENTS = 20;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -51,7 +54,10 @@ final class IdleClients {
     }
   }
 
-  /** Reads through an epoch-bound view, which rejects the read if the client uses a stale epoch. */
+  /**
+   * Reads through a view of the client that is bound to one epoch. The read fails if the client has
+   * bound the view to a stale epoch.
+   */
   private void requireService(AppProcess process, DistantGroup client) {
     RaftClient view = client.inEpoch(0);
     ReadOutcome read =

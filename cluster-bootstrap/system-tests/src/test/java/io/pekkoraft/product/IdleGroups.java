@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Checks between rounds that the groups of the {@link IdleWorkload}s sleep, wake and elect leaders
- * without traffic. The timeouts are far below the 25 s after which a sleeping group wakes by
- * itself.
+ * Checks, between the rounds of a {@link Run}, that the groups of the {@link IdleWorkload}s fall
+ * asleep, wake on a request, and elect leaders without traffic. The timeouts of these checks are
+ * far below the 25 s after which a sleeping group wakes by itself.
  */
 final class IdleGroups {
   private static final int LIMIT_MILLIS = 6_000;
@@ -101,12 +101,17 @@ final class IdleGroups {
     }
   }
 
-  /** The workloads send no requests of their own during a check. */
+  /**
+   * Returns whether {@link #check} is running. The idle workloads send no requests of their own
+   * during that time.
+   */
   boolean isChecking() {
     return isChecking;
   }
 
-  /** Uses each group from one process, whose clients then know the present epochs. */
+  /**
+   * Writes to each group from the given node, so that the node's clients learn the current epochs.
+   */
   void awaitServiceAt(Node node) {
     AppProcess process = node.process();
     await(
@@ -114,7 +119,7 @@ final class IdleGroups {
         one -> process.ask(() -> one.write(process)) instanceof Outcome.Committed);
   }
 
-  /** Requires healthy groups, and leaves them asleep for the next operation. */
+  /** Runs the checks. The groups must be healthy, and are left asleep for the next operation. */
   void check() {
     if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
@@ -133,8 +138,9 @@ final class IdleGroups {
   }
 
   /**
-   * A member wakes before it sends a Raft message, so only the formation protocol could send during
-   * sleep. Each formation request gets a reply, so checking the replies is sufficient.
+   * Checks that a sleeping group sends nothing. A member wakes before it sends a Raft message, so a
+   * sleeping member could only send messages of the protocol that forms a group. Each request of
+   * that protocol gets a reply, so checking the replies is sufficient.
    */
   private void requireSilenceInSleep(Flight flight) {
     if (!isChecking || !(flight.message() instanceof MembersReply reply)) {

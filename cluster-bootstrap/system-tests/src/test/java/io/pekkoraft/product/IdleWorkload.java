@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A further group with a {@link Ledger}, which gets so few requests that it mostly sleeps. */
+/**
+ * Runs an additional group with a {@link Ledger}, and sends it so few requests that it mostly
+ * sleeps.
+ */
 final class IdleWorkload implements Workload {
   private static final Duration TIMER = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -110,8 +113,8 @@ final class IdleWorkload implements Workload {
   }
 
   /**
-   * The result must include all writes confirmed so far, so a bounded-staleness read is delayed by
-   * its bound.
+   * Reads, and checks that the result includes all writes confirmed so far. A bounded-staleness
+   * read may miss recent writes, so it is sent only after its maximum staleness has passed.
    */
   CompletableFuture<ReadOutcome> read(AppProcess process) {
     Era era = history.era();

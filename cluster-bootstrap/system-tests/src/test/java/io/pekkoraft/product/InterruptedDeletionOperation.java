@@ -56,7 +56,8 @@ final class InterruptedDeletionOperation implements Operation {
     String mark = losePowerDuringDeletion(run, victim);
     run.story.tell(
         victim + " loses power during its deletion, and has: " + mark.replace('\n', ';'));
-    // With a spare storage node, one disk need not have all partitions.
+    // If there is a spare storage node, the victim's disk may lack some journal partitions, so a
+    // recovery from that disk alone is not tried.
     if (run.chance(0.5) && !run.mix.hasSpareStorageNode()) {
       recover(run, victim, mark);
     } else {
@@ -72,7 +73,10 @@ final class InterruptedDeletionOperation implements Operation {
     node.machine.run(() -> PekkoRaft.get(node.process().system).start(group, new Counter()));
   }
 
-  /** A {@link Counter} counts a repeated command once. */
+  /**
+   * Writes a command, and checks that it is the group's first. Retries are safe, because a {@link
+   * Counter} counts a repeated command only once.
+   */
   private static void writeFirstCommand(Run run, Node node, String group) {
     byte[] command = {(byte) group.charAt(0)};
     Outcome outcome = null;
@@ -140,7 +144,7 @@ final class InterruptedDeletionOperation implements Operation {
   }
 
   private static void startSimilarName(Run run, Node victim, String mark) throws IOException {
-    victim.machine.hang("pekko-raft.state-machine-dispatcher"::equals); // no cleanup yet
+    victim.machine.hang("pekko-raft.state-machine-dispatcher"::equals); // delays the cleanup
     run.deployment.start(victim);
     start(victim, SIMILAR);
     if (mark.contains("files =")) {

@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records every event that an entity has tried to persist, and which events are known to be stored.
- * An event's payload is its number in this history. Each event links to its predecessor in the
- * writer's state.
+ * An event's payload is its number in this history. Each event links to the event that its writer
+ * had last persisted or replayed.
  */
 final class JournalHistory {
 
   /**
    * One attempt to persist an event. Compared by identity.
    *
-   * <p>A moment is a logical time from {@link #nextMoment}. Virtual timestamps would not be unique.
+   * <p>A moment is a logical time from {@link #nextMoment}. It is used instead of the virtual time,
+   * which would not be unique.
    */
   static final class Written {
     static final Written NONE =
@@ -84,7 +85,8 @@ final class JournalHistory {
     /** No data, or data of unknown age. The journal is not required to detect lost offsets. */
     UNKNOWN(false, false),
     /**
-     * A backup set that may have been written before version 2 of the state machine was in force.
+     * A scheduled backup set (one backup of each group). It may have been written before version 2
+     * of the journal's state machine was in force.
      */
     SCHEDULED_SET(false, true),
     RECENT_SET(true, true),
@@ -118,7 +120,10 @@ final class JournalHistory {
   private Origin origin = Origin.UNKNOWN;
   private boolean isSecondVersion;
 
-  /** The first era whose lost offsets the journal must reject. */
+  /**
+   * The journal must reject an offset whose event is lost if the offset is from this era or a later
+   * one.
+   */
   private int firstEraWithGaps;
 
   private long moment;
@@ -132,7 +137,10 @@ final class JournalHistory {
     return ++moment;
   }
 
-  /** Counts recoveries, restores and second formations of the journal or of a partition. */
+  /**
+   * Returns how often the journal or one of its partitions has been recovered, restored or formed
+   * again.
+   */
   int era() {
     return era;
   }
@@ -171,12 +179,15 @@ final class JournalHistory {
     }
   }
 
-  /** The events that each replica has had since the last round, and that a recovery has to keep. */
+  /**
+   * Returns the events that every replica had stored by the end of the last round. A recovery of
+   * the journal has to keep them.
+   */
   Map<String, Written> onAllDisks() {
     return onAllDisks;
   }
 
-  /** Returns the events of those partitions that pass the test. */
+  /** Returns the events of those partitions that match the predicate. */
   Map<String, Written> inPartitions(Map<String, Written> all, Predicate<Group> test) {
     Map<String, Written> some = new HashMap<>(all);
     some.keySet().removeIf(id -> !test.test(run.mix.partitionOf(id)));
@@ -184,7 +195,8 @@ final class JournalHistory {
   }
 
   /**
-   * Checks that a restore includes every event that was stored before a restored event was written.
+   * Checks that a restore is causally consistent: if it includes an event, it must also include all
+   * events that were already stored when that event was written.
    */
   private void requireCauses(String id, Written newest) {
     Written next = newest;
@@ -199,7 +211,7 @@ final class JournalHistory {
                   !isRecovered(other) || stored(other).includes(cause),
                   Invariant.SETS_HAVE_CAUSES,
                   () ->
-                      "the set has %s of %s, but not %s of %s"
+                      "the backup set has %s of %s, but not %s of %s"
                           .formatted(restored, id, cause, other)));
     }
   }
@@ -217,9 +229,9 @@ final class JournalHistory {
   }
 
   /**
-   * Records that a recovery may have rolled the partitions back to different points. One partition
-   * can then revive an event that its lost majority had discarded, while another partition keeps a
-   * projection offset that is already past that event.
+   * Records that a recovery may have rolled the partitions back to different points. An event that
+   * the lost majority of one partition had discarded can then reappear, while another partition
+   * keeps a projection offset that is already past that event.
    */
   void setPartitionsBack() {
     events.stream()
@@ -310,7 +322,10 @@ final class JournalHistory {
     recoveries.computeIfAbsent(id, none -> new ArrayList<>()).add(recovery);
   }
 
-  /** Checks the stored events after {@code checked}, up to {@code newest}, against a recovery. */
+  /**
+   * Checks that the journal has stored no write that the entity's recovery should have fenced off.
+   * Looks at the events after {@code checked}, up to {@code newest}.
+   */
   private void requireFenced(String id, Written newest, Written checked, Recovered recovery) {
     long after = Math.max(checked.sequenceNr, recovery.state.sequenceNr);
     for (Written next = newest; next != null && next.sequenceNr > after; next = next.previous) {
@@ -325,8 +340,8 @@ final class JournalHistory {
   }
 
   /**
-   * Returns whether the write was pending, or its writer ran in another process, when the recovery
-   * began.
+   * Returns whether the recovery must fence off the write. It must if, when the recovery began, the
+   * write was already pending or its writer was already running in another process.
    */
   private static boolean isDeposed(Written event, Recovered recovery) {
     Recovered writer = event.writer;

@@ -28,7 +28,10 @@ final class JournalOperator {
     this.run = run;
   }
 
-  /** In a simulation, a node answers only after its own first use of {@link JournalAdmin}. */
+  /**
+   * Starts {@link JournalAdmin} on all nodes. In a simulation, a node answers the admin requests of
+   * other nodes only after it has used {@code JournalAdmin} itself.
+   */
   void begin() {
     hasBegun = true;
     run.deployment.present().forEach(this::started);
@@ -73,7 +76,8 @@ final class JournalOperator {
         run.service.await();
       }
       run.await(2 * timeout.toMillis(), () -> answer.isDone() || !process.isAlive());
-      // If the process has died, other nodes may still be carrying out its change.
+      // If the process has died, other nodes may still be carrying out its request, so wait before
+      // the next attempt.
       if (run.await(TIMEOUT.toMillis() + 2_000, answer::isDone)
           && !answer.isCompletedExceptionally()) {
         return answer.join();

@@ -31,8 +31,8 @@ class Ledger implements StateMachine {
   private final Duration timer;
 
   /**
-   * The newest state machine version that the founders support. It is above 1 in a third of the
-   * runs.
+   * The newest state machine version that the founders support. It is 3 in a third of the runs, and
+   * 1 in the others.
    */
   private final int foundersVersion;
 
@@ -87,7 +87,9 @@ class Ledger implements StateMachine {
   }
 
   /**
-   * No fault precedes the first operation, so the first leader must learn all founders' versions.
+   * Checks that commands are applied with the founders' version from the start. No fault occurs
+   * before the run's first {@link Operation}, so until then nothing keeps the leader from learning
+   * which version each founder supports.
    */
   private void checkVersion(LedgerCommand command) {
     run.require(
@@ -116,7 +118,9 @@ class Ledger implements StateMachine {
     return ByteBuffer.allocate(Long.BYTES).putLong(state.hash).array();
   }
 
-  /** Reports a state that was loaded instead of being reached by applying a command. */
+  /**
+   * Reports the current state to the {@link Era} after it was loaded, for example from a snapshot.
+   */
   final void reportState(String source) {
     era.add(state, node + ", from " + source + ",");
   }

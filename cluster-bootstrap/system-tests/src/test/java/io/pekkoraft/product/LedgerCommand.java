@@ -3,7 +3,7 @@ package io.pekkoraft.product;
 import java.nio.ByteBuffer;
 
 /**
- * A command of the ledger.
+ * A command of the {@link Ledger}.
  *
  * @param id unique in the run
  * @param sentNanos the virtual time at which it was first proposed

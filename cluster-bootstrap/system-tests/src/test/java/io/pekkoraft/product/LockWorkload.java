@@ -104,8 +104,8 @@ final class LockWorkload implements Workload {
   }
 
   /**
-   * A long hold ends early during a {@link Service} check, in which every process must get the
-   * lock.
+   * Keeps the lock for the given time, and then releases it. During a {@link Service} check the
+   * lock is released early, because every process must get it then.
    */
   private void hold(AppProcess process, RaftHolding holding, int tenthsOfSeconds) {
     process.after(

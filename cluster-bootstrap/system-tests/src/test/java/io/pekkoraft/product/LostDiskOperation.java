@@ -35,7 +35,8 @@ final class LostDiskOperation implements Operation {
   }
 
   /**
-   * Stops the member once it is no longer a voter, and restarts it after a standby has replaced it.
+   * Kills the returning member as soon as it is no longer a voter, and restarts it after a standby
+   * has replaced it.
    */
   private static void interruptReturn(Run run, Node node) {
     AppProcess other = run.deployment.anyFullBut(node).process();

@@ -3,7 +3,8 @@ package io.pekkoraft.product;
 import java.util.List;
 
 /**
- * Makes all disks low or full at once, which is realistic because all members store the same data.
+ * Makes all disks run low on space at once, and sometimes fills them completely. This is realistic,
+ * because all members store the same data.
  */
 final class LowDisksOperation implements Operation {
   static final String NAME = "low disks";
@@ -26,7 +27,7 @@ final class LowDisksOperation implements Operation {
   @Override
   public void perform(Run run) {
     List<Node> members = run.deployment.members();
-    run.story.tell("all disks are low");
+    run.story.tell("all disks are low on space");
     run.service.disturb();
     members.forEach(node -> node.machine.disk().setUsable(1L << 30));
     run.elapse(1_500);

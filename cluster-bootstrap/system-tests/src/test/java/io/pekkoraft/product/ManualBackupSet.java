@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Writes a backup set like {@code raft backup DIRECTORY}, sometimes during faults. */
+/**
+ * Writes a backup set (one backup of each group) as {@code raft backup DIRECTORY} does, sometimes
+ * during faults.
+ */
 final class ManualBackupSet {
 
   private ManualBackupSet() {}
@@ -23,7 +26,7 @@ final class ManualBackupSet {
     var order = new BackupDriver.Order(directory, true, Tolerance.NONE, Integer.MAX_VALUE);
     boolean injectsFaults = run.chance(0.3);
     CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
-    run.story.tell(driver.node + " fetches a set");
+    run.story.tell(driver.node + " fetches a backup set");
     // Add the latency of an operator's machine, so that writes happen between the backup's steps.
     run.world
         .network()
@@ -45,13 +48,13 @@ final class ManualBackupSet {
       run.service.await();
     }
     if (!run.await(120_000, () -> end.isDone() || !driver.isAlive())) {
-      run.fail(Invariant.DEADLINES, "the set of " + driver.node + " has not ended");
+      run.fail(Invariant.DEADLINES, "the backup by " + driver.node + " has not ended");
     }
-    end.complete(Optional.of(new IOException("its driver has died")));
+    end.complete(Optional.of(new IOException("the process that ran the backup has died")));
     if (end.join().isEmpty()) {
       return Optional.of(directory);
     }
-    String why = "there is no set: " + end.join().orElseThrow();
+    String why = "there is no backup set: " + end.join().orElseThrow();
     run.story.tell(why);
     run.require(injectsFaults, Invariant.SERVICE_RETURNS, () -> why);
     return Optional.empty();

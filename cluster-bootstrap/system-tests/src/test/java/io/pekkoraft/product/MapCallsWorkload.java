@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** Takes a new key through putIfAbsent, put, update to null and putExpiring, one after another. */
+/**
+ * Calls {@code putIfAbsent}, {@code put}, {@code update} (to null) and {@code putExpiring} on a new
+ * key, one after another, and checks each reply.
+ */
 record MapCallsWorkload(Run run) implements Workload {
   private static final String KIND = "the calls of a map";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes, stops and deletes one ledger member, and lets its node rejoin as a new member. A random
- * member is restarted during the removal.
+ * Removes, stops and deletes one member of the {@link Ledger} group, and lets its node rejoin as a
+ * new member. A random member is restarted during the removal.
  */
 final class MemberDeletionOperation implements Operation {
 
@@ -48,7 +48,10 @@ final class MemberDeletionOperation implements Operation {
     return node.process().member(Group.LEDGER).identity().incarnation();
   }
 
-  /** Slow disks prolong the joint configuration. */
+  /**
+   * Starts the removal, and restarts a random member meanwhile. All disks are slowed down, so that
+   * the joint configuration lasts longer.
+   */
   private static void restartDuringRemoval(Run run, Node node, Node asked) {
     List<Runnable> ends =
         run.deployment.members().stream().map(each -> DiskFaults.slow(run, each)).toList();

@@ -15,7 +15,9 @@ final class Membership {
 
   private Membership() {}
 
-  /** Empty if all present members are ready, and each group has the intended voters. */
+  /**
+   * Returns no problems if all running members are ready, and each group has the intended voters.
+   */
   static List<String> problems(Run run) {
     List<String> problems = new ArrayList<>();
     for (Group group : run.mix.groups) {
@@ -25,7 +27,8 @@ final class Membership {
         if (!RaftHealth.of(status).ready()) {
           problems.add(node + " is not ready in " + group.id);
         } else if (!areIntended(run, group, status.configuration())) {
-          problems.add(node + " has other members of " + group.id + " than intended");
+          problems.add(
+              node + " reports members of " + group.id + " that differ from the intended ones");
         } else {
           identities.add(status.group());
           count(run, node, status);

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * The definition of a run: a seed, and the names of its features, faults and operations. {@link
- * Draw} normally chooses the names. A mix parsed from text stays the same even if that choice
- * changes.
+ * Draw} normally chooses the names. A mix that is parsed from text stays the same even if {@code
+ * Draw} is later changed.
  */
 final class Mix {
   /** How the group begins. */
@@ -37,7 +37,8 @@ final class Mix {
     /** The workloads pause half as long. Most runs are lightly loaded, to be quick. */
     HEAVY_LOAD(0.2),
     /**
-     * The ledger reports a size large enough for members to retain their log for an absent member.
+     * The {@link Ledger} reports such a large state size that members retain their log for an
+     * absent member.
      */
     LARGE_LEDGER(0.3),
     STRUCTURES(0.35),
@@ -136,7 +137,10 @@ final class Mix {
     return Draw.stream(seed, name);
   }
 
-  /** Returns whether sleep is triggered by a large number of groups rather than by a setting. */
+  /**
+   * Returns whether idle groups sleep because the process has many groups, rather than because a
+   * setting enables sleep.
+   */
   boolean sleepsAutomatically() {
     return has(Feature.SLEEP) && stream("automatic sleep").nextInt(3) == 2;
   }

@@ -49,7 +49,10 @@ final class NetworkFaults {
     return () -> run.world.network().heal(from, victim.machine.name());
   }
 
-  /** Requests arrive after their senders have given up, or have retried elsewhere. */
+  /**
+   * Delays the victim's messages, so that its requests may arrive after it has given up or retried
+   * elsewhere.
+   */
   private static Runnable delay(Run run, Node victim) {
     AtomicBoolean lasts = new AtomicBoolean(true);
     Machine machine = victim.machine;

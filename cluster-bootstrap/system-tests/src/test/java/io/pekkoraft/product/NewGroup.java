@@ -13,7 +13,8 @@ final class NewGroup {
   private NewGroup() {}
 
   /**
-   * @param stray a node to start once with its old data directory, which must not disrupt the group
+   * @param stray a node that is first started with its old data directory, or null. That start must
+   *     not disrupt the new group.
    */
   static void begin(Run run, Node first, @Nullable Node stray) {
     first.era = run.history.era();
@@ -49,8 +50,8 @@ final class NewGroup {
   }
 
   /**
-   * Clients are cut off from the stray, which cannot know that it is obsolete until it reaches the
-   * new group.
+   * Runs the stray node on its old data for a while. Clients are cut off from it, because it cannot
+   * know that its data is obsolete until it reaches the new group.
    */
   private static void switchOn(Run run, Node stray, Node first) {
     run.story.tell(stray + " is switched on with its old data, and " + first + " restarts");

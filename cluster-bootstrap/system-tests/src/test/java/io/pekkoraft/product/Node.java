@@ -12,7 +12,7 @@ final class Node {
     FULL,
     WITNESS,
     LEARNER,
-    /** Has no member. */
+    /** A remote client, which runs no member. */
     CLIENT
   }
 
@@ -20,7 +20,7 @@ final class Node {
   final Kind kind;
   Machine machine;
 
-  /** The era of the data in this node's directory. */
+  /** The {@link Era} of the data in this node's directory. */
   Era era;
 
   /** The setting {@code pekko-raft.node.members}. */
@@ -34,12 +34,15 @@ final class Node {
 
   StoredLedger.Store store = new StoredLedger.Store();
 
-  /** Whether the node is deliberately down or removed. Faults and service checks then skip it. */
+  /**
+   * Whether the node is deliberately down or removed. Faults and {@link Service} checks then skip
+   * it.
+   */
   boolean isAway;
 
   /**
-   * Whether the node has formed a second journal with placed partitions since the last service
-   * check.
+   * Whether the node has formed its own, second copies of journal partitions since the last {@link
+   * Service} check. This is tracked only in runs with placement.
    */
   boolean hasSecondPartitions;
 

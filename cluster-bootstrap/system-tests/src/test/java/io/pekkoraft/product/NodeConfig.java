@@ -30,7 +30,10 @@ final class NodeConfig {
 
   private final Run run;
 
-  /** Reuses instances, because the simulator caches prepared configurations by identity. */
+  /**
+   * The parsed configurations, by their text. They are reused, because the simulator caches
+   * prepared configurations by object identity.
+   */
   private final Map<String, Config> parsed = new HashMap<>();
 
   NodeConfig(Run run) {
@@ -79,7 +82,8 @@ final class NodeConfig {
     }
     if (mix.has(Mix.Feature.SPREADING)) {
       text.append("spread-leaders { enabled = on, steady-for = 1 s }\n");
-      // An interrupted deletion leaves this group behind, and EvenLeaders does not count it.
+      // InterruptedDeletionOperation leaves this group behind. It is excluded from spreading,
+      // because the check in EvenLeaders does not count it.
       text.append("spread-leaders.except = [%s]\n".formatted(InterruptedDeletionOperation.SIMILAR));
     }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {

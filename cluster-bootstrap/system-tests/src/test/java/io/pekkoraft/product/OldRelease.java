@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Imitates the journal of release 0.3.0, whose jars cannot run in the simulation. It does so from
- * outside, to avoid a product setting that only tests would use. The members are upgraded in the
- * first two rounds, and the remote client stays old.
+ * Imitates the journal of release 0.3.0, whose jars cannot run in the simulation. It rewrites
+ * messages and uses reflection, so that the product needs no setting that only tests would use. The
+ * members are upgraded in the first two rounds, and the remote client stays old.
  *
  * <p>Heartbeat replies to and from an old member are rewritten to offer only version 1 of the state
- * machine. A sole member gets no replies, so it cannot be old. An old client sends no lower bound
- * for the stamps of its writes. With a single partition, it also sends no command at the start of
- * an epoch.
+ * machine. A sole member gets no replies, so it cannot be old. A current journal client sends a
+ * lower bound for the offsets that its writes get, and an old client does not. With a single
+ * partition, an old client also omits the command that a current one sends at the start of each
+ * epoch.
  */
 final class OldRelease {
   private final Run run;
@@ -65,8 +66,9 @@ final class OldRelease {
   }
 
   /**
-   * Upgrades an old member whose status asks for it. This happens if the last old member loses its
-   * data and the group moves to version 2 before it returns. The member cannot vote until then.
+   * Upgrades each old member whose status asks for an upgrade. This happens if the last old member
+   * loses its data, and the group moves to version 2 before that member returns. The member cannot
+   * vote until it is upgraded.
    */
   void upgradeThoseLeftBehind() {
     for (Node node : run.deployment.present()) {

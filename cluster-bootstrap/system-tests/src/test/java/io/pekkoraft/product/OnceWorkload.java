@@ -7,8 +7,9 @@ import java.util.SplittableRandom;
 
 /**
  * Proposes commands with idempotency keys, and retries them on random processes, even after a
- * success. In a third of the runs, a flood of extra keys fills the key table. Each leader then
- * records its own size limit in the log, and the regular keys must not be evicted.
+ * success. In a third of the runs, a flood of extra keys fills the key table. The members have
+ * different size limits for that table, and each leader then records its own limit in the log. The
+ * regular keys must not be evicted.
  */
 final class OnceWorkload implements Workload {
   private static final String KIND = "a command with a key";
@@ -18,8 +19,8 @@ final class OnceWorkload implements Workload {
   private static final Duration FLOOD_KEPT = Duration.ofSeconds(5);
 
   /**
-   * Too short for an internal retry, whose delayed first attempt could arrive after the key
-   * expires.
+   * This timeout is too short for the client to retry a flood command. After a retry, the delayed
+   * first attempt could arrive when the key has already expired, and be applied again.
    */
   private static final Duration FLOOD_TIMEOUT = Duration.ofMillis(200);
 

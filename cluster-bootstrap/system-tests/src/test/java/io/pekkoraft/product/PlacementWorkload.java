@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the placement, which has to settle with three working copies of each partition. */
+/**
+ * Watches the placement of the journal's partitions, which has to settle with three working copies
+ * of each partition.
+ */
 final class PlacementWorkload implements Workload {
   static final List<String> UNSETTLED = List.of("a settled placement");
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

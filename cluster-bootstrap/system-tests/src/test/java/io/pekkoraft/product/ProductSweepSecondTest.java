@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("sweep")
 class ProductSweepSecondTest {
   @Test
-  @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
-  void these_seeds_keep_all_promises() throws Exception {
+  @Timeout(value = 30, unit = TimeUnit.MINUTES) // It needs about three minutes of CPU time.
+  void these_seeds_violate_no_invariant() throws Exception {
     FixedSweep.SECOND.run(
         Map.of(Situation.FAULT_IN_SLEEP, "SLEEP", Situation.SLEEPING_LEADER_LOST, "SLEEP"));
   }

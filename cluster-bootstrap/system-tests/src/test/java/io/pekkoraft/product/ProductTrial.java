@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the product's random test with fixed features, to check whether it detects a mutant. */
+/**
+ * Runs the product's random test with fixed features, to check whether the test detects a mutant (a
+ * deliberate bug).
+ */
 public final class ProductTrial implements LongFunction<@Nullable String> {
   private final List<String> names;
 

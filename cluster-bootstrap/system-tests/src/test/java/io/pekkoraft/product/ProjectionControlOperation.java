@@ -162,7 +162,7 @@ final class ProjectionControlOperation implements Operation {
           Invariant.PROJECTION_SKIPS_NOTHING,
           () -> "the handler gets event " + event + " before " + next);
       if (event == FAILING && !isRepaired) {
-        return CompletableFuture.failedFuture(new IOException("of the handler"));
+        return CompletableFuture.failedFuture(new IOException("a planned failure of the handler"));
       }
       CompletableFuture<Done> done = new CompletableFuture<>();
       busy = process;

@@ -25,8 +25,8 @@ import org.apache.pekko.projection.javadsl.Handler;
 
 /**
  * Each process runs a {@code RaftProjection} of the events of {@link EntityWorkload}, with a
- * handler that is sometimes slow or fails. There are two projections, and the instances of each
- * compete for its offset.
+ * handler that is sometimes slow or fails. There are two projection ids. The processes that run the
+ * same id compete for its stored offset.
  */
 final class ProjectionWorkload implements Workload {
   private static final String KIND = "a stored offset of the projection";
@@ -41,7 +41,10 @@ final class ProjectionWorkload implements Workload {
     this.history = run.journal;
   }
 
-  /** A read model is kept across eras, because its offset is restored together with the events. */
+  /**
+   * The events that one projection has handled. This record is kept when a new {@link Era} begins,
+   * because the projection's offset is restored together with the events.
+   */
   private final class ReadModel {
     final Set<Written> handled = new HashSet<>(Set.of(Written.NONE));
     final Map<Long, Written> byOffset = new HashMap<>();
@@ -102,13 +105,14 @@ final class ProjectionWorkload implements Workload {
       int era = history.era();
       process.request(
           "a read of the stored offset",
-          EntityWorkload.requestTimeout(run.mix).multipliedBy(2), // the epoch and the state
+          EntityWorkload.requestTimeout(run.mix).multipliedBy(2), // It makes two requests.
           projection.storedOffset(process.system).exceptionally(failure -> Optional.empty()),
           stored -> stored.ifPresent(offset -> sawStored(era, number(offset))));
     }
 
     private void sawStored(int era, long offset) {
-      // If one partition keeps an offset whose event another has lost, the projection rewinds.
+      // The projection rewinds if one partition has kept its offset but another partition has lost
+      // the event at that offset.
       if (!run.mix.has(Mix.Feature.PARTITIONS) || model.eras.getOrDefault(offset, era) == era) {
         model.storedOffsets.merge(era, offset, Math::max);
       }

@@ -48,8 +48,8 @@ final class RandomFaults {
   }
 
   /**
-   * Returns a duration in ms: below the election timeout, around or above it, or above a session's
-   * time to live.
+   * Returns a duration in ms from one of three ranges: below the election timeout, around or above
+   * that timeout, or above a session's time to live.
    */
   private int duration() {
     double kind = run.random.nextDouble();

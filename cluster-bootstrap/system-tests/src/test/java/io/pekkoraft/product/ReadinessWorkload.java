@@ -2,9 +2,15 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.PekkoRaft;
 
-/** Checks that a process that reports readiness has applied all writes confirmed 2.5 s earlier. */
+/**
+ * Checks that a process is reported as ready only if it has applied all writes that were confirmed
+ * at least 2.5 s earlier.
+ */
 record ReadinessWorkload(Run run) implements Workload {
-  /** Readiness allows a state that is two seconds old. */
+  /**
+   * Longer than two seconds, because a ready process may have a state that is up to two seconds
+   * old.
+   */
   private static final long PROBE_DELAY_MILLIS = 2_500;
 
   @Override

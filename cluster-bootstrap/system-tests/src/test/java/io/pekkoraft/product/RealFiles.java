@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The real directory of a run. Backups and the offline tools do not work on simulated disks. */
+/**
+ * A run's temporary directory on the real file system. Backups and the offline tools do not work on
+ * simulated disks.
+ */
 final class RealFiles implements AutoCloseable {
   private final Path root = Files.createTempDirectory("product-swarm");
   private final boolean keepsMarks;
@@ -29,8 +32,10 @@ final class RealFiles implements AutoCloseable {
   }
 
   /**
-   * Returns whether a restored or recovered node asks the others before it starts. In most runs it
-   * starts at once, as if they had been silent, so that different epochs can meet.
+   * Returns whether a restored or recovered data directory keeps its {@link RestoreMark}, which
+   * makes the node check with the other nodes before it starts. In most runs the mark is deleted,
+   * and the node starts at once, as if the others had not answered. Members of different epochs can
+   * then meet.
    */
   private static boolean keepsMarks(Mix mix) {
     return mix.stream("restore check").nextInt(4) == 0;
@@ -70,7 +75,8 @@ final class RealFiles implements AutoCloseable {
     if (!keepsMarks) {
       Files.deleteIfExists(dataDirectory.resolve(RestoreMark.NAME));
     }
-    // A tool may have kept the previous directory beside it.
+    // Move the data directory to a new parent, because a tool may have kept the previous directory
+    // beside it.
     Path disk = Objects.requireNonNull(Files.move(dataDirectory, newDataDirectory()).getParent());
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));
   }

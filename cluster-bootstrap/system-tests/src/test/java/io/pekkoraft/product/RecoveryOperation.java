@@ -49,8 +49,8 @@ final class RecoveryOperation implements Operation {
   }
 
   /**
-   * Returns true on success, with all members stopped. If the tool refuses, restarts them and
-   * returns false.
+   * Stops all members and runs the recovery tool. If the tool succeeds, returns true and leaves the
+   * members stopped. If it refuses, restarts the members and returns false.
    */
   static boolean recoverOffline(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
@@ -104,7 +104,10 @@ final class RecoveryOperation implements Operation {
     return true;
   }
 
-  /** With placement, a node stores only some of the partitions. */
+  /**
+   * Returns the journal partitions that no survivor has. With placement, a node stores only some of
+   * the partitions.
+   */
   private static List<Group> missingPartitions(Run run, List<Node> survivors) {
     return run.mix.partitions().stream()
         .filter(partition -> run.mix.hasPlacement())
@@ -137,8 +140,8 @@ final class RecoveryOperation implements Operation {
   }
 
   /**
-   * A refusal means that the survivors are a majority. Checks that they serve alone, then starts
-   * the rest.
+   * Checks that the survivors serve requests on their own, and then starts the other members. The
+   * tool has refused the recovery, which means that the survivors are a majority.
    */
   private static void serveWith(Run run, List<Node> survivors) {
     run.story.reached(Situation.RECOVERY_REFUSED);

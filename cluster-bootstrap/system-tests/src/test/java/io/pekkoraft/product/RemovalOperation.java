@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes a member with short timeouts, while the disks are slow or one disk hangs. The member must
- * stay removed until it rejoins with an empty data directory.
+ * Removes a member. The first attempts usually have short timeouts, and are made while the disks
+ * are slow or one disk hangs. The member must stay removed until it rejoins with an empty data
+ * directory.
  */
 final class RemovalOperation implements Operation {
   private static final int ATTEMPTS = 40;
@@ -36,7 +37,7 @@ final class RemovalOperation implements Operation {
     return isAtOnce ? "removal from all groups" : "removal";
   }
 
-  /** A storage node must be retired before its removal, which requires a spare node. */
+  /** A storage node must be retired before its removal, and retiring it requires a spare node. */
   @Override
   public boolean fits(Mix mix) {
     return !mix.hasPlacement() || mix.hasSpareStorageNode();
@@ -133,7 +134,7 @@ final class RemovalOperation implements Operation {
       run.require(
           isMember(group, node, asked),
           Invariant.TRUE_ANSWERS,
-          () -> "the removal of " + node + " from " + group.id + " was refused, and done");
+          () -> "the removal of " + node + " from " + group.id + " was refused, but took effect");
     }
   }
 

@@ -106,8 +106,8 @@ final class RepairOperation implements Operation {
   }
 
   /**
-   * The repaired partition must keep the given events and states, and all other partitions
-   * everything.
+   * Records what must survive the repair. The repaired partition must keep the given events and
+   * states, and the other partitions must keep everything.
    */
   private static void beginEra(
       Run run, Group partition, Map<String, Written> events, List<Revision> states, Origin origin) {
@@ -123,8 +123,8 @@ final class RepairOperation implements Operation {
   }
 
   /**
-   * Holds back all requests until the old replicas, which could still confirm writes, learn of the
-   * repair.
+   * Starts all members, but holds back all requests until the old replicas have learned of the
+   * repair. Until then, they could still confirm writes.
    */
   private static void startAll(Run run, Group partition, Node first, long replaced) {
     List<Node> members = run.deployment.members();
@@ -146,7 +146,7 @@ final class RepairOperation implements Operation {
       }
       run.elapse(200);
     }
-    run.story.tell("the old copies have given way");
+    run.story.tell("the old copies have left the replaced group");
     heals.forEach(Runnable::run);
     members.forEach(run.deployment::startWorkloads);
   }

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Recovers the groups from one member and stops it. The replaced members, still a majority of the
- * old groups, then restart. A remote client runs throughout, and must not return to the old groups.
+ * Recovers the groups from one member, and later stops that member. The other members, which the
+ * recovery has replaced, then restart on their old data. They are still a majority of the old
+ * groups. A remote client runs throughout, and must not return to the old groups.
  */
 final class ReplacedMembersOperation implements Operation {
   @Override
@@ -18,7 +19,10 @@ final class ReplacedMembersOperation implements Operation {
     return 3;
   }
 
-  /** One survivor must have all partitions, and downing would restart the client. */
+  /**
+   * The one survivor must have all partitions, which rules out a spare storage node. Downing is
+   * ruled out because it would restart the client.
+   */
   @Override
   public boolean fits(Mix mix) {
     return mix.has(Mix.Feature.REMOTE_CLIENT)

@@ -39,7 +39,10 @@ final class ReplicatedWorkload implements Workload {
   private final History history;
   private final boolean spoils;
 
-  /** The states of this group that clients have seen, for each era of the ledger. */
+  /**
+   * For each {@link Era} of the {@link Ledger} group, the states that clients have seen in this
+   * workload's group.
+   */
   private final IdentityHashMap<Era, Era> eras = new IdentityHashMap<>();
 
   ReplicatedWorkload(Run run) {
@@ -143,7 +146,8 @@ final class ReplicatedWorkload implements Workload {
   }
 
   /**
-   * @param start the start of the first attempt, because every attempt gets the first reply
+   * @param start the start of the first attempt. Retries use it too, because the group answers them
+   *     with the reply that it stored for the command.
    */
   private void askOnce(AppProcess process, Start start, long command, int attempt) {
     Runnable retry =

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Restores the groups from single backup files, a scheduled backup set, or a set from {@code raft
- * backup}. Sometimes a trial restore on another machine comes first.
+ * Restores the groups from single backup files, a scheduled backup set (one backup of each group),
+ * or a set from {@code raft backup}. Sometimes a trial restore on another machine comes first.
  */
 final class RestoreOperation implements Operation {
 
@@ -86,7 +86,8 @@ final class RestoreOperation implements Operation {
     }
     List<BackupSet> sets = BackupSets.in(run.files.schedule).finished();
     if (!sets.isEmpty()) {
-      // If a later era's set is incomplete, the restore requires the operator to name a set.
+      // If the newest set is incomplete and from a later era, the restore requires the operator to
+      // name a set.
       return sets.get(0).isComplete()
           && run.mix.groupsAndPartitions().stream()
               .allMatch(group -> sets.get(0).groups().containsKey(group.id));

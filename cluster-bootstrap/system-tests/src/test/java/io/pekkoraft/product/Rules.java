@@ -32,7 +32,7 @@ final class Rules {
     needs("SLEEP", "an unused group", "a rarely used group", "a lightly used group");
   }
 
-  /** The feature is left out of a run that has the other one. */
+  /** A rule that leaves {@code feature} out of any run that has {@code other}. */
   private record Exclusion(String feature, String other, String reason) {}
 
   private static final List<Exclusion> EXCLUSIONS =

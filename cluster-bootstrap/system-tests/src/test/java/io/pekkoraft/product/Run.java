@@ -41,10 +41,13 @@ final class Run {
   final JournalOperator operator = new JournalOperator(this);
   final List<Workload> workloads = new ArrayList<>();
 
-  /** Checks that operations have registered to run at the end of every later round. */
+  /**
+   * Additional checks, which operations register here. They run at the end of this round and of
+   * every later one.
+   */
   final List<Runnable> checksAtRest = new ArrayList<>();
 
-  /** The typed commands that make the state unserializable. */
+  /** The ids of the commands of {@link ReplicatedWorkload} that make its state unserializable. */
   final Set<Long> spoilingCommands = new HashSet<>();
 
   /** Whether the round is in its fault phase, which follows its operation. */
@@ -69,7 +72,7 @@ final class Run {
     private static final long serialVersionUID = 1;
 
     UserError() {
-      super("of user code");
+      super("a planned failure of user code");
     }
   }
 
@@ -223,7 +226,7 @@ final class Run {
   void throwNow() {
     story.reached(Situation.USER_CODE_THREW);
     Run.<RuntimeException>undeclared(
-        chance(0.8) ? new IOException("of user code") : new UserError());
+        chance(0.8) ? new IOException("a planned failure of user code") : new UserError());
   }
 
   @SuppressWarnings("unchecked") // The erased cast hides the checked exception from the compiler.

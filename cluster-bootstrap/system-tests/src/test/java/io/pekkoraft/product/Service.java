@@ -11,7 +11,7 @@ import java.util.List;
 final class Service {
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
-  /** Extra time for moving partitions, if nothing else is pending. */
+  /** The extra time that the check allows if it is waiting only for journal partitions to move. */
   private static final long MOVES_NANOS = Duration.ofSeconds(60).toNanos();
 
   private final Run run;
@@ -71,7 +71,8 @@ final class Service {
   }
 
   /**
-   * Restarts a member with an empty store if it has rejected its old one, as the manual instructs.
+   * If a member has rejected the database of its state machine, restarts it with an empty one, as
+   * the manual instructs.
    */
   private void supervise(Node node) {
     AppProcess process = node.process();
@@ -94,8 +95,9 @@ final class Service {
   }
 
   /**
-   * Wipes and rejoins a node whose health asks for it. A node cannot discard an accidentally formed
-   * copy of a partition if it is not a member of the real one.
+   * Wipes a node and lets it rejoin, if its health report asks for that. This happens when the node
+   * has formed a second copy of a partition by accident: it cannot discard that copy by itself
+   * unless it is a member of the real partition.
    */
   private void rejoinIfAsked(Node node) {
     AppProcess process = node.process();

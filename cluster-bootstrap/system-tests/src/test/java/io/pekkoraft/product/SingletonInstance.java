@@ -11,9 +11,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, with a
- * burst during the first pause. Each job restarts a timer and toggles a receive timeout, so stale
- * timer messages are queued after a pause. Some instances need five seconds to stop at a shutdown.
+ * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, and a burst
+ * of them during the first pause, which is when the singleton first has no lease. Each job restarts
+ * a timer and toggles a receive timeout, so the mailbox holds stale timer messages after a pause.
+ * The actor must never receive those. Some instances need five seconds to stop at a shutdown.
  */
 final class SingletonInstance {
   static final String STOP = "stop";
@@ -21,7 +22,7 @@ final class SingletonInstance {
   private static final int JOB_EVERY_MILLIS = 150;
   private static final Duration TIMEOUT = Duration.ofMillis(200);
 
-  /** More than a proxy buffers. */
+  /** More messages than a singleton proxy can buffer. */
   private static final int BURST = 1100;
 
   private record Job(int number) {}
@@ -42,7 +43,10 @@ final class SingletonInstance {
   private boolean hasPaused;
   private boolean isStopped;
 
-  /** True from the stop message until the instance has finished, or has been without a lease. */
+  /**
+   * Becomes true at the stop message, and false again when the instance finishes or is found to
+   * have no lease.
+   */
   private boolean isFinishing;
 
   private SingletonInstance(

@@ -57,8 +57,8 @@ final class SingletonWorkload implements Workload {
 
   /**
    * Returns a token that is comparable across restores. A group that was restored or formed again
-   * derives its tokens from the wall clock, so wrong clocks can make them decrease. In such runs,
-   * adding three hours per era restores the order.
+   * derives its tokens from the wall clock, so wrong clocks can make them decrease. In runs with
+   * wrong clocks, adding three hours per {@link Era} keeps the tokens increasing.
    */
   private long ordered(long token) {
     long hours = EntityWorkload.setsClocksWrong(run) ? 3L * run.journal.era() : 0;

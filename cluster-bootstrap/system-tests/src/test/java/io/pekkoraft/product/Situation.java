@@ -1,6 +1,9 @@
 package io.pekkoraft.product;
 
-/** Coverage goals. A large sweep must reach each of these, and use every {@link Catalog} entry. */
+/**
+ * The situations that the random test has to cover. A {@link Sweep} over many seeds must reach each
+ * of these, and use every {@link Catalog} entry.
+ */
 enum Situation {
   INDETERMINATE_ANSWER,
   SESSION_ENDED,
@@ -47,7 +50,10 @@ enum Situation {
   RETURN_WITHOUT_SNAPSHOT,
   ENTITY_TIMED_OUT,
   ENTITY_REFUSED,
-  /** The leader of a partition has allowed a follower to commit first. */
+  /**
+   * The leader of a partition has allowed a follower to commit an entry before the leader itself
+   * does.
+   */
   FLUSH_ANNOUNCED,
   JOURNAL_FULL,
   ALL_DISKS_FULL,

@@ -2,7 +2,10 @@ package io.pekkoraft.product;
 
 import org.jspecify.annotations.Nullable;
 
-/** A state of the ledger, which stands for all commands that led to it. Compared by identity. */
+/**
+ * A state of the {@link Ledger}. It stands for the sequence of commands that led to it. Compared by
+ * identity.
+ */
 final class State {
   static final State EMPTY = new State(null, 0, 0);
 

@@ -37,13 +37,14 @@ final class StateHistory {
   private final Set<Revision> triedTombstones = new HashSet<>();
 
   /**
-   * Attempted deletions that a recovery followed. After a failed deletion, a recovery may rewrite
-   * the state.
+   * The attempted deletions after which the entity has recovered. If a deletion has failed, the
+   * next recovery may write the state again.
    */
   private final Set<Revision> triedBeforeARecovery = new HashSet<>();
 
   /**
-   * Pending recoveries by id. An unreported one stays pending, since its writes may still arrive.
+   * The number of pending recoveries of each id. A recovery whose end is never reported stays
+   * pending, because its writes may still arrive.
    */
   private final Map<String, Integer> openRecoveries = new HashMap<>();
 
@@ -118,9 +119,10 @@ final class StateHistory {
   }
 
   /**
-   * Records a state that the journal has confirmed, recovered or delivered in the current era. This
-   * implies that the update's base state was stored too, unless the writer started in an earlier
-   * era: the journal checks only the revision number, so it cannot detect such a writer.
+   * Records a state that the journal has confirmed, recovered or delivered in the current era. The
+   * state on which the update was based must then have been stored too, so it is recorded as well.
+   * The exception is a writer that started in an earlier era. The journal checks only the revision
+   * number, so it cannot detect such a writer.
    */
   void saw(Revision state) {
     Revision next = state;

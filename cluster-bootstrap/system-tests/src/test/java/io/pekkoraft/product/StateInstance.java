@@ -33,7 +33,7 @@ final class StateInstance {
   private final String id;
   private final LongConsumer onConfirmed;
 
-  // The history at the time when this instance started.
+  // The era and the newest known revision at the time when this instance started.
   private final int era;
   private final Revision before;
 
@@ -144,8 +144,11 @@ final class StateInstance {
       return Effect().persist(next.value()).thenRun(() -> confirmed(eraOfUpdate, next));
     }
 
-    /** Only the Scala API offers this effect. The entity does not wait for its result. */
-    @SuppressWarnings("unchecked") // its class implements both APIs
+    /**
+     * Returns the effect that deletes the state, which only the Scala API offers. The entity does
+     * not wait for the result of the deletion.
+     */
+    @SuppressWarnings("unchecked") // The effect implements both the Scala and the Java API.
     private Effect<Long> delete(Revision base) {
       history.noteDeletion(base);
       step.complete(true);

@@ -46,7 +46,7 @@ final class StateWorkload implements Workload {
     return served < since ? List.of("an update of " + CONTESTED) : List.of();
   }
 
-  /** Starts an instance after the previous one has ended. */
+  /** Runs one instance of an entity at a time. Each starts after the previous one has ended. */
   private final class Slot {
     private final Supplier<StateInstance> starter;
     private final double chanceOfStart;

@@ -3,7 +3,10 @@ package io.pekkoraft.product;
 import io.pekkoraft.api.DurableState;
 import org.jspecify.annotations.Nullable;
 
-/** The ledger with its state in a database, which is on another disk than the data directory. */
+/**
+ * A {@link Ledger} that keeps its state in a database. The database is not on the same disk as the
+ * data directory.
+ */
 final class StoredLedger extends Ledger implements DurableState {
 
   /** The database. */
@@ -15,7 +18,8 @@ final class StoredLedger extends Ledger implements DurableState {
     boolean isForeign;
 
     /**
-     * Whether the log may begin after the store's last entry, in which case the member rejects it.
+     * Whether the log may begin after the store's last entry, in which case the member rejects the
+     * store.
      */
     boolean mayBeTooOld;
 

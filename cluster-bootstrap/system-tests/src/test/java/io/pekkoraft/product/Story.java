@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The timeline of a run for failure reports, and its event counts for coverage. */
+/**
+ * Records the timeline of a run, which failure reports show. It also counts the run's events, to
+ * measure coverage.
+ */
 final class Story {
   private final VirtualWorld world;
   private final List<String> lines = new ArrayList<>();

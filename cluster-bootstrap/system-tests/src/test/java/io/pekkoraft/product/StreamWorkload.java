@@ -118,7 +118,7 @@ record StreamWorkload(Run run) implements Workload {
         run.require(
             isGranted != leads,
             Invariant.TRUE_ANSWERS,
-            () -> "the events at " + process.node + " have " + event + " out of turn");
+            () -> "the events at " + process.node + " have " + event + " out of order");
         leads = isGranted;
       }
     }

@@ -37,7 +37,10 @@ final class Sweep {
     }
   }
 
-  /** Chance may leave out a rare pair, so this runs later seeds that draw the missing ones. */
+  /**
+   * The seeds so far may have missed a rare pair of features by chance. This method runs further
+   * seeds, from {@code first} on, that draw the missing pairs.
+   */
   void runMissingPairs(long first) {
     long next = first;
     for (int i = 0; i < MOST_FURTHER_SEEDS && !coverage.missing().isEmpty(); i++) {
@@ -51,8 +54,8 @@ final class Sweep {
   }
 
   /**
-   * Plays these mixes in turn with other seeds, until the goal is reached, a run fails, or the
-   * limit of further seeds is used up.
+   * Runs the given mixes in turn, each time with a different seed. Stops when the goal is reached,
+   * when a run fails, or after {@link #MOST_FURTHER_SEEDS} runs.
    */
   void runUntil(BooleanSupplier goal, List<Mix> mixes) {
     for (int i = 0; i < MOST_FURTHER_SEEDS && reports.isEmpty() && !goal.getAsBoolean(); i++) {
@@ -74,7 +77,8 @@ final class Sweep {
   }
 
   /**
-   * @throws AssertionError with the failed seeds by invariant, and the report of the first
+   * @throws AssertionError if a run has failed. The message lists the failed seeds for each
+   *     invariant, and includes the report of the first failure.
    */
   void requirePassed() {
     if (!reports.isEmpty()) {

@@ -4,8 +4,8 @@ import io.pekkoraft.cluster.formation.Identity;
 import java.util.List;
 
 /**
- * Lets calls to the disk and to the journal's store fail for a while, on one member or on all.
- * Service must return without a restart, and no member may take the errors for a loss of data.
+ * Makes calls to the disk and to the journal's store fail for a while, on one member or on all.
+ * Service must return without a restart, and no member may mistake the errors for a loss of data.
  */
 final class TransientErrorsOperation implements Operation {
   @Override

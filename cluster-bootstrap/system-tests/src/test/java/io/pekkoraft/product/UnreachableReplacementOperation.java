@@ -17,7 +17,10 @@ final class UnreachableReplacementOperation implements Operation {
     return "unreachable replacement";
   }
 
-  /** A second group must not be the first to write to the directory of the scheduled backups. */
+  /**
+   * Excludes the runs in which the second group could write to the directory of the scheduled
+   * backups before the original group does.
+   */
   @Override
   public boolean fits(Mix mix) {
     return mix.founders != Mix.Founders.GROWN_FROM_ONE

@@ -128,7 +128,7 @@ final class WatchWorkload implements Workload {
         run.require(
             number(change) == value + 1,
             Invariant.WATCH_IS_COMPLETE,
-            () -> "the watch of " + this + " is told " + change);
+            () -> "the watch of " + this + " receives " + change);
         value++;
       }
       seenNanos = run.now();

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * All processes compete for one lock with {@code withLock} and {@code tryAcquireWithin}. Each
- * outcome must report correctly whether the work ran, and whether the lock was held until it
+ * outcome must report correctly whether the work ran, and whether the lock was held until the work
  * finished.
  */
 final class WithLockWorkload implements Workload {

@@ -7,7 +7,7 @@ import java.util.function.Function;
 interface Workload {
 
   /**
-   * An entry of the catalog.
+   * An entry of the {@link Catalog}.
    *
    * @param share the probability that a seed enables the workload, if the {@link Rules} permit it
    * @param group the group that the workload needs
@@ -18,8 +18,8 @@ interface Workload {
   void start(AppProcess process);
 
   /**
-   * Describes the progress that is still missing, other than requests registered with {@link
-   * AppProcess#expect}.
+   * Describes the progress that the {@link Service} check still has to wait for. Requests that are
+   * registered with {@link AppProcess#expect} are checked separately.
    *
    * @param since when the service check began, in virtual nanoseconds
    */

@@ -55,9 +55,12 @@ class OfferedSettingsTest {
       ConfigFactory.parseFile(
           Release.V0_1_0.baselines().resolveSibling("changed-defaults.conf").toFile());
 
-  /** Settings whose defaults in the first release were harmful. The keys must still exist. */
+  /**
+   * Settings whose defaults in the first release were harmful. The keys must still exist. The old
+   * recovery timeout made slow starts fail.
+   */
   private static final Set<String> CORRECTED =
-      Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // It failed slow starts.
+      Set.of("pekko-raft.persistence.journal.recovery-event-timeout");
 
   /** Limits that allow more than they did in the first release. */
   private static final Set<String> RAISED =
@@ -191,7 +194,10 @@ class OfferedSettingsTest {
     }
   }
 
-  /** Calls the raft tool directly, because its script would have to build it to print the help. */
+  /**
+   * Returns a script's help text. The raft tool is called directly, because its script would first
+   * have to build the tool.
+   */
   private static String help(String command) {
     return command.equals("raft")
         ? raft("--help")
@@ -228,7 +234,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void run_node_has_its_flags(Release release) throws IOException {
+  void the_run_node_script_keeps_its_flags(Release release) throws IOException {
     String script = Files.readString(Checkout.file("bin/run-node"));
     assertThat(read(release).getStringList("run-node"))
         .allMatch(flag -> script.contains(flag + ") "));

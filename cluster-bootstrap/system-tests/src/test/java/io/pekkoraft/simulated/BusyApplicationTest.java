@@ -145,7 +145,7 @@ class BusyApplicationTest {
   }
 
   @Test
-  void a_write_is_repeated_at_the_next_leader() {
+  void a_write_is_retried_at_the_next_leader() {
     done(there -> there.counter("visits").add(1, LIMIT));
     blockApplication();
 
@@ -156,7 +156,7 @@ class BusyApplicationTest {
   }
 
   @Test
-  void the_log_gets_new_segments() {
+  void writes_succeed_when_the_log_needs_new_segments() {
     blockApplication();
 
     String value = "x".repeat(30_000); // a segment has 64 KiB

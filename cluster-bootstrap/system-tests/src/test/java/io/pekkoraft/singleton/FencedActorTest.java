@@ -127,7 +127,10 @@ class FencedActorTest {
         });
   }
 
-  /** Inserts each message. Like a projection, it survives the failure of a transaction. */
+  /**
+   * Returns an actor that inserts each message into the database. Like a projection, it survives
+   * the failure of a transaction.
+   */
   private static Behavior<String> seller(DataSource source, List<String> failed) {
     return Behaviors.receiveMessage(
         item -> {

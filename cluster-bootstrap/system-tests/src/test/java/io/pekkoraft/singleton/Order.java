@@ -5,7 +5,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
-/** Stores each command, the name of an item, as an event. */
+/** An entity whose commands are the names of items. It stores each name as an event. */
 final class Order extends EventSourcedBehavior<String, String, Integer> {
   Order() {
     super(PersistenceId.of("Order", "7"));

@@ -15,8 +15,9 @@ import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 
 /**
- * A read model in H2, with what a stock JDBC projection needs to fill it. For PostgreSQL, pass
- * {@code -Draft.fenced.url=jdbc:postgresql://...} with a database whose tables may be dropped.
+ * A read model in H2, with the session and the handler that a standard JDBC projection needs to
+ * fill it. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a database
+ * whose tables may be dropped.
  */
 final class SalesDatabase implements AutoCloseable {
   private static final String URL =

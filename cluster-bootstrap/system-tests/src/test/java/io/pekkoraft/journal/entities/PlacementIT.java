@@ -24,14 +24,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves four partitions on RocksDB between six processes, each of which writes and queries. */
+/**
+ * Moves four journal partitions, stored in RocksDB, between six processes. Each process keeps
+ * writing and querying events meanwhile.
+ */
 @Tag("extended")
 @Tag("journal")
 class PlacementIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String ALL = "abcdef";
 
-  /** The logs are short, so that a new replica has to fetch the store. */
+  /** Members retain little log, so that a new replica has to fetch the whole RocksDB store. */
   private static final String SETTINGS =
       """
       include classpath("pekko-raft-journal.conf")

@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a {@link JdbcDatabase} with what an application may have left there: events with tags and
- * metadata, deletions, snapshots and durable states. Sequence numbers and offsets have gaps.
+ * Fills a {@link JdbcDatabase} with random data of the kinds that an application stores: events
+ * with tags and metadata, deletions, snapshots and durable states. Sequence numbers and offsets
+ * have gaps.
  */
 final class RandomJdbcHistory {
   static final List<String> TAGS = List.of("x", "y", "é");
@@ -124,8 +125,8 @@ final class RandomJdbcHistory {
   }
 
   /**
-   * Deletes some or all events of an id as the JDBC plugin does, which keeps and marks the last
-   * deleted row.
+   * Deletes some or all events of an id as the JDBC plugin does: the row of the last deleted event
+   * stays in the table and is marked as deleted.
    *
    * @return the sequence number up to which the events are deleted
    */

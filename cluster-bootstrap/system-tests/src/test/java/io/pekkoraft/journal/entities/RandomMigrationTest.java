@@ -100,7 +100,8 @@ class RandomMigrationTest {
     }
 
     void run() throws Exception {
-      // Use more than 1,000 items, the interval of progress reports and of export commits.
+      // Use more than 1,000 events, because a migration reports its progress, and an export
+      // commits, once per 1,000 items.
       history.fill(random.nextInt(1_500, 3_000), 3 * COMMAND_BYTES);
       importWithTrouble();
       assertOffsetsAreKept();

@@ -213,7 +213,10 @@ class SameAsJdbcTest {
     return (event instanceof Tagged tagged ? tagged.payload() : event).toString().strip();
   }
 
-  /** An entity whose state is the list of its events. It reports the plugin's first reply. */
+  /**
+   * An entity whose state is the list of its events. It answers each {@link Run} with the first
+   * result that it gets.
+   */
   private static final class Entity extends AbstractPersistentActor {
     final List<String> state = new ArrayList<>();
     private final String id;

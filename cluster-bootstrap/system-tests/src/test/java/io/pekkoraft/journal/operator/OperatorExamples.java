@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The messages of {@code JournalAdmin}, for {@code wire.txt}. */
+/** Examples of the messages of {@code JournalAdmin}, whose encodings {@code wire.txt} records. */
 public final class OperatorExamples {
   private OperatorExamples() {}
 

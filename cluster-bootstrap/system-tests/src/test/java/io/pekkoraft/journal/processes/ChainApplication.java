@@ -30,11 +30,13 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The program of a {@link JournalNode}. It runs {@link Chain}s with random ids, without regard to
- * the other nodes, so an id often has two writers. It also follows the events with a query.
+ * The program of a {@link JournalNode}. It runs {@link Chain}s with random ids, without
+ * coordinating with the other nodes, so an id often has two writers. It also reads the new events
+ * with a live query.
  *
- * <p>A line on standard input starts the audit: entities then only recover, and a second query
- * reads the journal from its beginning. The program ends with its input.
+ * <p>A line on standard input starts the final check, called the audit. From then on, entities
+ * recover but no longer write, and a second query reads the journal from its beginning. The program
+ * ends when its standard input is closed.
  */
 final class ChainApplication {
   static final String RESUMED_QUERY = "resumed";
@@ -153,7 +155,10 @@ final class ChainApplication {
         .scheduleWithFixedDelay(STATUS_INTERVAL, STATUS_INTERVAL, ask, system.executionContext());
   }
 
-  /** Reports the role in the first partition, and the rest for all partitions together. */
+  /**
+   * Reports this node's status. The role and the reason are those of the first partition, and the
+   * other values combine all partitions.
+   */
   private static void reportStatus(List<RaftMember> own, List<RaftStatus> statuses) {
     boolean votes = true;
     long incarnations = 0;

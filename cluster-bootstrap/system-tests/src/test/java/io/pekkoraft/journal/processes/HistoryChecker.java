@@ -7,11 +7,17 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Compares all that entities and queries have seen of the {@link Chain}s. Not thread-safe. */
+/**
+ * Checks that all entities and queries have seen the same history of each {@link Chain}. Not
+ * thread-safe.
+ */
 final class HistoryChecker {
   private static final int MAX_VIOLATIONS = 20;
 
-  /** An event that a process has seen as stored. All processes share the clock for its time. */
+  /**
+   * An event that a process knows to be stored. {@code nanos} is when the process saw it, on a
+   * clock that all processes share.
+   */
   record Seen(String id, long number, String name, long nanos) {}
 
   private record Position(String reader, String id) {}
@@ -28,7 +34,10 @@ final class HistoryChecker {
     }
   }
 
-  /** A recovery has to include every event that any process had seen when it started. */
+  /**
+   * Checks that a recovery includes every event that any process had seen before the recovery
+   * started.
+   */
   void recovered(String node, Seen last, long startedNanos) {
     if (last.name().equals(Chain.BROKEN)) {
       violation("Node " + node + " has replayed events that do not follow each other: " + last);
@@ -42,7 +51,10 @@ final class HistoryChecker {
         .ifPresent(lost -> violation(lost + " is lost: node " + node + " has recovered " + last));
   }
 
-  /** A query may leave out events only of an entity that deletes them. */
+  /**
+   * Checks an event that a query has delivered. A query may skip events only if their entity
+   * deletes old events.
+   */
   void delivered(String query, Seen event) {
     stored(event);
     Position position = new Position(query, event.id());

@@ -34,7 +34,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void each_query_gets_an_event_once() {
+  void an_event_that_one_query_delivers_twice_is_a_violation() {
     checker.delivered("a", FIRST);
     checker.delivered("b", FIRST);
     checker.delivered("b", FIRST);
@@ -42,14 +42,14 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void a_query_may_skip_only_events_of_an_entity_that_deletes() {
+  void a_query_may_skip_events_only_if_their_entity_deletes_old_events() {
     checker.delivered("a", new Seen("deleting-1", 2, "second", 20));
     checker.delivered("b", SECOND);
     assertViolation("Query b has skipped");
   }
 
   @Test
-  void a_reader_is_complete_only_with_the_last_event() {
+  void a_query_or_recovery_is_complete_only_when_it_has_seen_the_last_event() {
     checker.delivered("a", FIRST);
     checker.recovered("a", FIRST, 5);
     assertThat(checker.hasDeliveredAll("a")).isTrue();

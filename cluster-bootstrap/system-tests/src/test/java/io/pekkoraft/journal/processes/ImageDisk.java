@@ -18,9 +18,9 @@ record ImageDisk(Path image, Path mountPoint) {
   private static final int CONTROL_BYTES = 1 << 16;
 
   /**
-   * A script that takes a process id, a directory and an image for each disk. It suspends all
-   * processes, so that none sees an I/O error, and then shuts ext4 down without a flush. It rejects
-   * a directory that is not on the given image.
+   * A script that takes three arguments per disk: a process id, a directory and an image. It
+   * suspends all these processes, so that none sees an I/O error, and then shuts ext4 down without
+   * a flush. It rejects a directory that is not on the given image.
    */
   private static final String POWER_OFF =
       """
@@ -53,7 +53,10 @@ record ImageDisk(Path image, Path mountPoint) {
         "unshare", "--mount", "sh", "-c", script, image.toString(), mountPoint.toString());
   }
 
-  /** Discards what the processes have not flushed. The caller then has to kill them. */
+  /**
+   * Discards the data that the processes have not flushed. The caller then has to kill the
+   * processes.
+   */
   static void powerOff(Map<Long, ImageDisk> disksByPid) throws IOException {
     List<String> command = new ArrayList<>(List.of("python3", "-c", POWER_OFF));
     for (Map.Entry<Long, ImageDisk> entry : disksByPid.entrySet()) {
@@ -67,7 +70,8 @@ record ImageDisk(Path image, Path mountPoint) {
   }
 
   /**
-   * Deletes the file that {@link #powerOff} did not flush, and returns whether its data was lost.
+   * Deletes the control file, which {@link #powerOff} wrote without flushing it, and returns
+   * whether its data was lost.
    */
   boolean removeControlFile(long pid) throws IOException {
     Path control = seenBy(pid).resolve(CONTROL_FILE);

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
  * root, {@code ip}, {@code mkfs.ext4} and {@code python3}: {@code mvn -pl :system-tests -am verify
  * -Dtest=None -Dit.test=JournalFaultsIT -Draft.journal.faults=100}.
  *
- * <p>{@code -Draft.journal.seed} chooses other faults, and {@code -Draft.journal.partitions}
- * divides the journal. A failed run keeps its logs and disk images.
+ * <p>{@code -Draft.journal.seed} chooses another sequence of faults, and {@code
+ * -Draft.journal.partitions} sets the number of journal partitions. A failed run keeps its logs and
+ * disk images.
  */
 @Tag("extended")
 @Tag("journal")
@@ -90,7 +91,8 @@ class JournalFaultsIT {
     }
     nodes.forEach(System.out::println);
     System.out.printf(
-        "%d of %d disks lost data with their power%n", disksThatLostData, disksPoweredOff);
+        "%d of %d disks lost data when they were powered off%n",
+        disksThatLostData, disksPoweredOff);
     assertThat(checker.violations()).isEmpty();
     assertThat(disksThatLostData)
         .as("disks that lost data")

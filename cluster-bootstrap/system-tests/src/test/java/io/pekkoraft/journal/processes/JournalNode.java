@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and kills the processes of one node, and passes their reports to the checker. The board's
- * lock guards the checker and all that is known from reports.
+ * Starts and kills the processes of one node, and passes their reports to the {@link
+ * HistoryChecker}. The lock of the {@link Board} guards the checker and all fields that are filled
+ * from reports.
  */
 final class JournalNode {
   static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -27,7 +28,10 @@ final class JournalNode {
 
   private static final int PARTITIONS = Integer.getInteger("raft.journal.partitions", 1);
 
-  /** The store is committed about every second, and a request can time out during a fault. */
+  /**
+   * With these settings, the RocksDB store is committed about every second, and a request can time
+   * out during a fault.
+   */
   private static final String SETTINGS =
       """
       include classpath("pekko-raft-journal.conf")
@@ -152,7 +156,10 @@ final class JournalNode {
     }
   }
 
-  /** A member that finds its disk damaged rejoins as a new one, which would hide the damage. */
+  /**
+   * Checks that a member keeps its incarnation. A member that finds its disk damaged rejoins as a
+   * new member, so the damage would otherwise go unnoticed.
+   */
   private void onStatus(Report report) {
     status = report;
     if (votes()) {
