@@ -41,7 +41,7 @@ class EntitiesTest {
   }
 
   @Test
-  void an_event_has_the_quantity_that_it_replaces() {
+  void an_event_records_the_previous_quantity() {
     PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
     ActorRef<Cart.Command> cart = kit.spawn(new Cart("bob"));
     cart.tell(new Cart.SetQuantity("tea", 2, kit.system().ignoreRef()));

@@ -36,7 +36,7 @@ class InventoryTest {
   }
 
   @RaftTest(stateMachine = Inventory.class)
-  void at_most_one_customer_gets_the_item_in_every_order(Cluster cluster) {
+  void at_most_one_customer_gets_the_item_in_any_message_order(Cluster cluster) {
     TypedClient<String, String> shop =
         cluster.client(command -> command.getBytes(UTF_8), b -> new String(b, UTF_8));
     String leader = cluster.awaitLeader();

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Tests the protocol itself with late messages, so it needs no state machine. */
+/** Tests Raft itself with pre-vote grants that arrive late, so it needs no state machine. */
 class LateGrantTest {
   // docs: begin stale
   private String follower;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Three processes with the groups g0, g1 and so on, on virtual time. */
+/** Runs three processes on virtual time. Each has a member of the groups g0, g1 and so on. */
 final class ManyGroups implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(40);
 
@@ -46,12 +46,14 @@ final class ManyGroups implements AutoCloseable {
 
     @Override
     public void restore(InputStream in) {
-      apply(0, FAILS_ON_C); // otherwise c would repair itself with a snapshot
+      apply(0, FAILS_ON_C); // throws on c, so that a snapshot cannot repair its member
     }
   }
 
   /**
-   * @param first runs in each process before its groups start
+   * Starts the processes, and waits until every group has a leader.
+   *
+   * @param first code that runs in each process before its groups start
    */
   ManyGroups(int count, String config, Consumer<ActorSystem<?>> first) {
     names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();

@@ -39,7 +39,10 @@ class ManyGroupsTakeTurnsTest {
             });
   }
 
-  /** Returns the time between the first and the last such role change on process b. */
+  /**
+   * Returns the time between the first and the last change from role {@code from} to role {@code
+   * to} on process b.
+   */
   private Duration spanOf(Role from, Role to) {
     var times =
         changesInB.stream()

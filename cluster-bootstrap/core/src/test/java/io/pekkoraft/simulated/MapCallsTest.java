@@ -146,7 +146,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void an_update_to_null_removes_only_the_value_that_it_has_seen() {
+  void an_update_to_null_runs_again_if_the_value_changes_before_it_is_removed() {
     RaftEntry<String> absent = new RaftEntry<>("null", null, 0);
     all.done("a", one -> map(one).put("null", "old"));
     List<@Nullable String> seen = new ArrayList<>();
@@ -170,7 +170,7 @@ final class MapCallsTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // as a JSON codec does for the text "null"
+  @SuppressWarnings("NullAway") // the codec returns null, as a JSON codec does for "null"
   void an_update_replaces_a_value_that_the_codec_reads_as_null() {
     all.done("a", one -> map(one).put("json", "null"));
     Codec<String> blind = Codec.of(Codec.text()::toBytes, bytes -> null);
@@ -183,7 +183,9 @@ final class MapCallsTest {
     var updated =
         all.await(
             all.ask("a", one -> one.map("map", blind).withTimeout(SECOND).update("json", replace)));
-    assertThat(seen.size()).as("attempts, which ended in %s", updated).isOne();
+    assertThat(seen.size())
+        .as("the number of attempts (the update ended with %s)", updated)
+        .isOne();
     assertThat(read("json").value()).isEqualTo("new");
   }
 

@@ -50,7 +50,7 @@ final class MapCodecTest {
   }
 
   @Test
-  void a_value_that_cannot_be_written_is_rejected_with_its_whole_step() {
+  void a_whole_step_is_rejected_if_one_of_its_values_cannot_be_encoded() {
     Unbound value = new Unbound();
     String reason = Unbound.class.getName();
     assertRejected(ask(() -> map.withTimeout(TIMEOUT).put("key", value)), reason);

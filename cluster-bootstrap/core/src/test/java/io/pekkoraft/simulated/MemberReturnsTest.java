@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Member b finds damage in its log, and rejoins with a new incarnation without a restart. */
+/**
+ * Process b finds damage in its write-ahead log. Its members then rejoin their groups with a new
+ * incarnation, while the process keeps running.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MemberReturnsTest {
@@ -139,8 +142,9 @@ class MemberReturnsTest {
   }
 
   /**
-   * Damages b's oldest segment, and writes to the filler group until the write-ahead log rewrites
-   * that segment and finds the damage.
+   * Damages the oldest segment of b's write-ahead log, and writes to the filler group until the log
+   * rewrites that segment and finds the damage. Then waits until b has rejoined the groups "busy"
+   * and "quiet".
    */
   private void damageUntilBothMembersHaveReturned() {
     Shop b = process("b");
@@ -153,7 +157,7 @@ class MemberReturnsTest {
     }
     writeToQuietGroup();
     cluster.await(
-        "both have returned",
+        "b has rejoined both groups",
         PATIENCE,
         () ->
             b.busy().identity().incarnation() != busy

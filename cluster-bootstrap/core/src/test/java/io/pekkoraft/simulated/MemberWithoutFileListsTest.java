@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Member c restarts as an older version and needs a snapshot. The other members have taken backups,
- * so their snapshots are file lists.
+ * so their snapshots are file lists: they list the files of the state, instead of holding the state
+ * as a stream.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

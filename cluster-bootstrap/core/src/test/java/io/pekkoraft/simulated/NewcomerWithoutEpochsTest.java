@@ -73,7 +73,7 @@ class NewcomerWithoutEpochsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"epochs", "key-limit"})
-  void only_the_newcomer_with_the_feature_gets_a_vote(String feature) {
+  void only_the_newcomer_with_the_feature_becomes_a_voter(String feature) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Mails()))
             .config("include classpath(\"pekko-raft-application.conf\")")
@@ -91,7 +91,9 @@ class NewcomerWithoutEpochsTest {
       var unused =
           cluster.on("a", system -> a.proposeOnce("k", PATIENCE, new byte[1 << 18], PATIENCE));
       cluster.await("the effect", PATIENCE, () -> !effects.isEmpty());
-      assertThat(effects.get(0).origin()).as("the log has named its epoch").isNotZero();
+      assertThat(effects.get(0).origin())
+          .as("the effect's origin, which is set once the log has named its epoch")
+          .isNotZero();
 
       cluster.elapse(Duration.ofSeconds(1));
       cluster.start("c");

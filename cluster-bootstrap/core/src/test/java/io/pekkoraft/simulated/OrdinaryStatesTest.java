@@ -97,7 +97,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void a_copy_on_write_state_may_reference_one_bean_twice() {
+  void a_copy_on_write_state_may_reference_the_same_bean_twice() {
     run(
         new Users(Map.of(), List.of()),
         state -> {
@@ -134,7 +134,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void a_test_can_accept_a_difference_that_its_handlers_do_not_notice() {
+  void a_test_can_tolerate_a_state_that_serialization_changes_harmlessly() {
     UnaryOperator<Seen> add = state -> new Seen(new LinkedHashSet<>(List.of("ann", "bob")));
     assertThatThrownBy(() -> run(new Seen(Set.of()), add)).hasMessageContaining("Seen.names");
     run(new Seen(Set.of()), add, RaftTestKit::toleratingLossyStates);

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The processes d and e have no member, and list only the founder a. The members b and c join
- * later.
+ * Tests clients whose list of members becomes outdated. The processes d and e run no member, and
+ * their configuration lists only the founder, a. The members b and c join later.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -95,7 +95,7 @@ class OutdatedMemberListTest {
     return PekkoRaft.get(cluster.system(process)).group(group).orElseThrow();
   }
 
-  /** The newcomer joins and is left as the only member; then the old member's process is killed. */
+  /** Makes the newcomer the group's only member, and then kills the old member's process. */
   private void replace(String group, String old, String newcomer) {
     cluster.start(newcomer);
     RaftMember member = member(old, group);

@@ -165,7 +165,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void a_removal_waits_for_a_restarting_member_and_names_that_member_on_timeout() {
+  void a_removal_waits_for_a_crashed_voter_that_the_majority_needs_and_names_it_on_timeout() {
     GROUPS.forEach(this::leader);
     cluster.crash("c");
     cluster.elapse(Duration.ofSeconds(5));
@@ -240,7 +240,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void the_documented_replacement_works() {
+  void the_example_in_the_manual_replaces_a_member() {
     GROUPS.forEach(group -> start("d", group));
     CompletionStage<MembershipReport> report = cluster.on("a", ProcessMembershipTest::replace);
     assertThat(cluster.await("the report", LIMIT, report).isDone()).isTrue();

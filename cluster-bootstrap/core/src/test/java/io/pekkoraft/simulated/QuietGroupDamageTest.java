@@ -39,7 +39,7 @@ class QuietGroupDamageTest {
   /** Enough writes to make the write-ahead log read and rewrite its oldest segment. */
   private static final int MOST_WRITES = 100;
 
-  @SuppressWarnings("NullAway.Init") // each test starts it
+  @SuppressWarnings("NullAway.Init") // each test starts the cluster
   private ApplicationCluster cluster;
 
   private void start(String readmission) {
@@ -92,7 +92,8 @@ class QuietGroupDamageTest {
   }
 
   /**
-   * The damage also hits events of the busy group's log, but compaction has already deleted them.
+   * In the busy group, b loses only the events that record how the group was formed. The damaged
+   * segment also holds events of that group's log, but compaction has already made them obsolete.
    */
   @Test
   void a_member_that_lost_only_its_formation_events_still_votes_after_a_restart() {
@@ -111,7 +112,7 @@ class QuietGroupDamageTest {
   }
 
   @Test
-  void a_member_that_lost_nothing_continues() {
+  void a_member_that_lost_nothing_keeps_its_incarnation() {
     start("automatic");
     for (int i = 0; i < 4; i++) { // fills the oldest segment
       ask("a", "busy", busy -> busy.propose(new byte[4 << 10], PATIENCE));

@@ -54,7 +54,7 @@ class RemoteClientCreditsTest {
   }
 
   @Test
-  void a_client_gets_the_unused_credits_and_at_least_an_equal_share() {
+  void a_client_may_take_all_unused_credits_and_is_guaranteed_an_equal_share() {
     assertThat(fill(tallies.client())).hasSize(10);
     assertThat(fill(tallies.client())).hasSize(12 / 2);
 
@@ -74,7 +74,7 @@ class RemoteClientCreditsTest {
   }
 
   @Test
-  void credits_return_at_the_deadline_even_if_the_caller_has_cancelled() {
+  void a_cancelled_request_keeps_its_credit_until_its_deadline() {
     DistantGroup first = tallies.client();
     DistantGroup second = tallies.client();
     fill(first).forEach(read -> read.cancel(false));

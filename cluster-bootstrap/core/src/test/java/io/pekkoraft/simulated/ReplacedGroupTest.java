@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The coordination group of a, b and c is restored from a backup. Then b and c restart on their old
- * data, and form a majority of the old group. Process d has no member.
+ * The coordination group runs on a, b and c, and is restored from a backup. Then b and c restart on
+ * their old data, and form a majority of the old group. Process d has no member.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -87,7 +87,7 @@ class ReplacedGroupTest {
   }
 
   @Test
-  void a_process_without_a_member_takes_no_grant_from_the_old_group() {
+  void a_process_without_a_member_accepts_no_lease_from_the_old_group() {
     backup.restoreAt("a");
     cluster.start("a");
     assertThat(getsLease("restored")).isTrue();

@@ -261,7 +261,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void an_actor_of_another_process_gets_replies_and_errors_with_their_outcome() {
+  void an_actor_of_another_process_gets_replies_and_its_errors_keep_their_outcome() {
     amounts();
     String leader = leader();
     String other = cluster.others(leader).get(0);
@@ -284,7 +284,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void a_value_is_served_until_its_member_stops() {
+  void the_actor_of_a_replicated_value_answers_requests_until_its_member_stops() {
     var definition = Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta);
     List<ReplicatedRef<Long>> counters = new ArrayList<>();
     for (String at : cluster.names()) {

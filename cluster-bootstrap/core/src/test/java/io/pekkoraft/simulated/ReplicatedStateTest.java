@@ -73,7 +73,9 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedStateTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Three processes, each of which starts the definition that it is given. */
+  /**
+   * Three processes. Each runs the ledger that {@code definition} holds when the process starts.
+   */
   private static final class Processes implements AutoCloseable {
     final IdentityHashMap<ActorSystem<?>, ReplicatedRef<Amounts>> refs = new IdentityHashMap<>();
     final ApplicationCluster cluster;
@@ -403,7 +405,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_first_command_of_a_new_group_waits_for_its_version() {
+  void the_first_command_of_a_new_group_waits_until_the_version_that_it_needs_is_active() {
     try (Processes group = new Processes(new Ledger.Upgraded())) {
       assertThat(group.ask("a", new Clear())).isZero();
     }
@@ -431,7 +433,7 @@ final class ReplicatedStateTest {
           ref -> ref.askOnce("clear", LIMIT, new Clear());
       assertThat(group.thrown("a", clear)).hasMessageContainingAll("not done", "needs version 2");
       assertThat(group.thrown("a", ref -> ref.ask(new Ledger.RemoveEach(Set.of(1L)))))
-          .as("version 1 has a handler for its interface, but lacks its class")
+          .as("version 1 has a handler for the command's interface, but lacks the command's class")
           .hasMessageContaining("needs version 2");
       group.restart("b");
       group.restart("c");
@@ -450,8 +452,8 @@ final class ReplicatedStateTest {
   }
 
   /**
-   * A hash set keeps its capacity after it shrinks, so a restored copy iterates in a different
-   * order.
+   * A state whose iteration order changes when it is restored. A hash set keeps its capacity after
+   * elements are removed, but a restored copy has a smaller capacity.
    */
   record Tags(@JsonProperty("all") Set<Long> all) implements Ledger.Json {
     Tags toggle(long tag) {
@@ -500,7 +502,10 @@ final class ReplicatedStateTest {
     assertThat(run.apply(kit.stateComparedBy(Tags.class, tags -> tags)).all()).isNotEmpty();
   }
 
-  /** Jackson reads a small number back as an Integer, as it does in Scala's Map[String, Long]. */
+  /**
+   * A state whose field has no specific type, so Jackson reads a small Long back as an Integer. The
+   * same happens to the values of Scala's Map[String, Long].
+   */
   record Untyped(@JsonProperty("count") Object count) implements Ledger.Json {}
 
   /** A state that never equals its copy, because records compare arrays by identity. */
@@ -589,7 +594,7 @@ final class ReplicatedStateTest {
       var restored = Objects.requireNonNull(refs.get(cluster.system(follower)));
       assertThat(group.ask(follower, member -> restored.state()).count()).isEqualTo(2);
       assertThat(group.status(follower).snapshotIndex())
-          .as("it stopped, and got a snapshot")
+          .as("the follower got a snapshot after it stopped applying")
           .isGreaterThan(ownSnapshot);
     }
   }
@@ -647,7 +652,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_remote_handle_asks_and_reads_until_it_is_closed() {
+  void a_remote_handle_serves_commands_and_reads_until_it_is_closed() {
     long before = shared.sum();
     ReplicatedRef<Amounts> remote =
         shared.cluster.on("a", system -> PekkoRaft.get(system).connect(new Ledger()));
@@ -691,7 +696,7 @@ final class ReplicatedStateTest {
       assertThat(group.ask("a", new Clear())).isZero();
       group.cluster.elapse(Duration.ofSeconds(5));
       assertThat(group.status("c").snapshotIndex())
-          .as("c stopped, and got a snapshot")
+          .as("c stopped applying, and got a snapshot")
           .isPositive();
       assertThat(group.sum()).isZero();
     }

@@ -105,7 +105,8 @@ class RestoreBesideOriginalTest {
   }
 
   /**
-   * A 0.2.0 member does not list the coordination group's members, and its grants carry no epoch.
+   * A coordinator is the leader of the coordination group, and grants leases. In release 0.2.0 it
+   * does not report the group's members, and its grants carry no epoch.
    */
   @Test
   void a_coordinator_of_0_2_0_is_trusted_after_an_upgraded_member_has_reported_the_epoch() {
@@ -117,12 +118,15 @@ class RestoreBesideOriginalTest {
     }
   }
 
-  /** A 0.3.0 member lists the members without the epoch, but its grants carry the epoch. */
+  /**
+   * In release 0.3.0 a coordinator reports the group's members but not the epoch. Its grants do
+   * carry the epoch.
+   */
   @Test
   void a_coordinator_of_0_3_0_is_trusted_only_if_its_grants_carry_the_current_epoch() {
     try (Tallies tallies = new Tallies()) {
       MemberLookup lookup = lookupThatKnowsEpoch(tallies);
-      answer(lookup, "a", List.of(), 0); // while it starts
+      answer(lookup, "a", List.of(), 0); // a's answer while it is still starting
       answer(lookup, "a", BOTH, 0);
 
       assertThat(lookup.mayBeCurrent(at("a"), epoch -> epoch == EPOCH)).isTrue();

@@ -96,7 +96,7 @@ class RestoreWithDiscoveryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 15})
-  void the_node_leaves_a_working_group_alone(int failingLookups) {
+  void the_restored_node_does_not_disturb_a_group_that_still_runs(int failingLookups) {
     startRestored(failingLookups);
     cluster.elapse(LIMIT);
 
@@ -106,7 +106,7 @@ class RestoreWithDiscoveryTest {
 
   @ParameterizedTest
   @CsvSource({"0, 9", "1000, 70"})
-  void the_node_leads_if_the_others_are_lost(int failingLookups, int seconds) {
+  void the_restored_node_leads_if_the_other_members_are_lost(int failingLookups, int seconds) {
     cluster.crash("a");
     cluster.crash("b");
     startRestored(failingLookups);

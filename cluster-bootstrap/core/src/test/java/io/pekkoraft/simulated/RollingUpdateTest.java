@@ -100,7 +100,7 @@ class RollingUpdateTest {
         update(cluster, old);
       }
       asking.cancel();
-      cluster.elapse(Duration.ofMillis(100)); // ends before the usual rebalancing begins
+      cluster.elapse(Duration.ofMillis(100)); // too short for rebalancing to begin
 
       assertThat(sent).isGreaterThan(1000);
       assertThat(unhandled).isEmpty();
@@ -111,7 +111,7 @@ class RollingUpdateTest {
   }
 
   @Test
-  void forwarding_ends_within_the_timeout_of_its_shutdown_phase() {
+  void at_shutdown_a_process_stops_forwarding_messages_before_the_phase_times_out() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> proxy(system, "s1"))
             .processes(1)

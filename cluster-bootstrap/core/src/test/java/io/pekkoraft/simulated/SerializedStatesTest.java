@@ -116,7 +116,7 @@ final class SerializedStatesTest {
   }
 
   @Test
-  void with_jackson_harmless_states_give_the_same_replies_and_no_alarm() {
+  void with_jackson_states_that_survive_serialization_give_correct_replies_and_no_warning() {
     for (long seed = 0; seed <= SEEDS / 4; seed++) {
       assertThat(run(seed, "jackson-cbor", harmless(seed))).isFalse();
       assertThat(warnings.list).as("seed %d", seed).isEmpty();
@@ -124,7 +124,7 @@ final class SerializedStatesTest {
   }
 
   @Test
-  void with_kryo_all_states_give_the_same_replies_and_no_alarm() {
+  void with_kryo_all_states_give_correct_replies_and_no_warning() {
     for (long seed = 0; seed <= SEEDS / 4; seed++) {
       assertThat(run(seed, "kryo", List.of(Part.values()))).isFalse();
       assertThat(warnings.list).as("seed %d", seed).isEmpty();

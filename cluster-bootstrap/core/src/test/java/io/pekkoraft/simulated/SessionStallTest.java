@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A session makes progress after a lost command, although the group stores only a limited number of
- * replies for it.
+ * replies for each session.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The processes a, b and c share structures, with a default timeout of five seconds. */
+/**
+ * Runs the processes a, b and c, which share one group of {@link RaftStructures}. Requests time out
+ * after five seconds by default.
+ */
 final class SharedProcesses {
   static final Duration LIMIT = Duration.ofSeconds(30);
   static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -91,7 +94,7 @@ final class SharedProcesses {
     return cluster.others(leader()).get(0);
   }
 
-  /** Ends all faults, and waits until every process is served again. */
+  /** Ends all faults, and waits until a write from each process succeeds again. */
   void recover() {
     cluster.calm();
     for (String name : cluster.names()) {

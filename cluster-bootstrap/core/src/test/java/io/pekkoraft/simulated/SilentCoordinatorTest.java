@@ -18,14 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** Tests the log output of a process whose pings to the coordinator go unanswered. */
+/**
+ * Tests the log output of a process whose pings go unanswered by the coordinator, which is the
+ * leader of the coordination group.
+ */
 @ExtendWith(QuietLog.class)
 class SilentCoordinatorTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /**
-   * An outage that is longer than three pings, so that the process starts to look for another
-   * coordinator.
+   * The length of a short outage. It exceeds three ping intervals, so the process starts to look
+   * for another coordinator.
    */
   private static final Duration MOMENT = Duration.ofMillis(300);
 
@@ -82,7 +85,7 @@ class SilentCoordinatorTest {
       cluster.elapse(Duration.ofSeconds(10));
       assertThat(logged()).singleElement().asString().startsWith("no coordinator answers");
       cluster.heal();
-      cluster.await("it is found again", LIMIT, () -> logged.list.size() == 2);
+      cluster.await("the coordinator is found again", LIMIT, () -> logged.list.size() == 2);
       assertThat(logged().get(1)).contains("is at pekko://application@" + leader);
     }
   }

@@ -42,7 +42,9 @@ class SingletonFaultsTest {
     assertThat(tokens).isSorted().doesNotHaveDuplicates();
   }
 
-  /** Moves the leadership to a process other than the host, and returns that process. */
+  /**
+   * Moves the leadership to a process that does not host the singleton, and returns that process.
+   */
   private String leaderElsewhere() {
     String leader = cluster.others(home).get(0);
     invoicing.lead(leader);
@@ -91,7 +93,7 @@ class SingletonFaultsTest {
     healAndCheck();
   }
 
-  /** The handler outlasts the timeouts of the coordinated shutdown. */
+  /** The singleton's message handler runs for longer than the coordinated shutdown's timeouts. */
   @Test
   void the_successor_waits_for_a_long_handler_when_the_host_shuts_down() {
     leaderElsewhere();

@@ -72,7 +72,7 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void the_instance_has_as_much_time_to_stop_as_in_pekko(int processes) {
+  void the_instance_gets_ten_seconds_to_stop_like_a_pekko_cluster_singleton(int processes) {
     try (ApplicationCluster cluster = start(processes, 1)) {
       assertThat(timeToTerminate(cluster, host())).isLessThan(Duration.ofSeconds(11));
       assertThat(heard).containsExactly("stop", "finished");
@@ -184,7 +184,8 @@ class SingletonStopTest {
       }
       assertThat(instances.alive()).isZero();
       cluster.others(host).forEach(cluster::resume);
-      cluster.await("a successor gets the proxy's buffer", LIMIT, () -> heard.size() == 1000);
+      cluster.await(
+          "a successor gets the proxy's buffered messages", LIMIT, () -> heard.size() == 1000);
       assertThat(instances.tokens()).hasSize(2);
     }
   }

@@ -77,12 +77,12 @@ class SingletonSwarmTest {
     }
     double seconds = (System.nanoTime() - started) / 1e9;
     System.out.printf(
-        "singletons: %d seeds in %.1f s, %d steps, %.0f steps/s, %d tenures, %d numbers issued, %d"
-            + " late writes refused, %s%n",
+        "singletons: %d seeds in %.1f s, %d steps, %.0f steps/s, %d instances, %d numbers issued,"
+            + " %d late writes refused, %s%n",
         SEEDS, seconds, steps, steps / seconds, tenures, issued, refused, faults);
     if (SEEDS >= 20) {
       assertThat(tenures).isGreaterThan(3 * SEEDS / 2);
-      assertThat(faults).as("every fault is drawn").hasSize(12);
+      assertThat(faults).as("every kind of fault has occurred").hasSize(12);
       assertThat(refused).isPositive();
     }
   }

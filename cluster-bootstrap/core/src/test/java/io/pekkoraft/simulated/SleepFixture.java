@@ -29,7 +29,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** Base class for tests of a simulated group with sleep enabled. */
+/**
+ * Base class for tests of a simulated group that may sleep, which means that it stops its
+ * heartbeats while it is idle.
+ */
 abstract class SleepFixture {
   static final String GROUP = "counts";
   static final Duration LIMIT = Duration.ofSeconds(20);
@@ -50,7 +53,10 @@ abstract class SleepFixture {
   long messages;
   int dueTimers;
 
-  /** Counts the commands. A command that is not 0 starts a timer of that many seconds. */
+  /**
+   * Counts the commands. If a command's first byte is not 0, it starts a timer of that many
+   * seconds.
+   */
   final class Count implements StateMachine {
     private int count;
 

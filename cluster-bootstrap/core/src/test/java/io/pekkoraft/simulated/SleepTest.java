@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An idle group sleeps, and requests, timers and failures wake it. */
+/**
+ * An idle group sleeps, which means that it stops its heartbeats. Requests, timers and failures
+ * wake it.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SleepTest extends SleepFixture {
@@ -94,7 +97,8 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_sleeping_group_keeps_its_leader_with_the_longest_heartbeat_interval() {
+  void
+      a_sleeping_group_keeps_its_leader_although_the_heartbeat_interval_is_a_third_of_the_timeout() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 100 ms, election-timeout = 300 ms }"));
     awaitSleepOf(cluster.names());
@@ -201,7 +205,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void the_silence_of_an_absent_member_includes_the_time_asleep() {
+  void the_reported_silence_of_a_crashed_member_includes_the_time_that_the_group_slept() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     cluster.crash(follower());
@@ -218,7 +222,7 @@ class SleepTest extends SleepFixture {
   // --- waking on requests
 
   @Test
-  void each_member_serves_writes_and_reads_at_once() {
+  void each_sleeping_member_serves_writes_and_reads_without_delay() {
     ApplicationCluster cluster = startAsleep();
     long term = leadership().term();
     byte count = 0;
@@ -252,7 +256,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_bounded_read_counts_the_time_asleep() {
+  void a_read_with_a_staleness_limit_counts_the_time_asleep_as_staleness() {
     ApplicationCluster cluster = startAsleep();
     String follower = follower();
     cluster.elapse(Duration.ofSeconds(5));
@@ -434,7 +438,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_late_order_to_sleep_is_ignored() {
+  void a_sleep_message_that_arrives_after_a_later_write_is_ignored() {
     ApplicationCluster cluster = start(kit(""));
     cluster.hold(Sleep.class);
     awaitSleepOf(List.of(leader()));
@@ -459,7 +463,8 @@ class SleepTest extends SleepFixture {
     write(leader, ADD, LIMIT);
     awaitSleepOf(cluster.others(away));
 
-    // Holds the returning member's messages, to simulate a learner that sends none.
+    // Hold back the messages of the returning member. It then resembles a learner, which sends
+    // nothing of its own accord.
     cluster
         .network()
         .hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));

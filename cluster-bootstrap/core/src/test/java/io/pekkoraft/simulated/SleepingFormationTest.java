@@ -27,10 +27,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests two kinds of periodic formation messages during sleep. Learners and witnesses poll for the
- * member list. In a group that grew from a single founder, the other members announce the group to
- * that founder, so that it forms no second group after losing its disk. Sleep suspends both kinds
- * only while they are not needed.
+ * Tests two kinds of periodic {@link FormationMessage} in a sleeping group, which is an idle group
+ * that has stopped its heartbeats. First, learners and witnesses poll for the member list. Second,
+ * if a group grew from a single founder, the other members announce the group to that founder, so
+ * that it does not form a second group after losing its disk. A sleeping group suspends these
+ * messages only while they are not needed.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -38,7 +39,10 @@ class SleepingFormationTest extends SleepFixture {
   private static final String JOIN = "pekko-raft.node.join = true\n";
   private static final String LEARN = JOIN + "pekko-raft.node.learner = true\n";
 
-  /** The kind of group. The learner or witness is c, and a grown group was founded by a alone. */
+  /**
+   * The kind of group. If there is a learner or witness, it is member c. A grown group was founded
+   * by member a alone, and the others joined later.
+   */
   enum Shape {
     LEARNER,
     WITNESS,
@@ -93,7 +97,10 @@ class SleepingFormationTest extends SleepFixture {
     return cluster;
   }
 
-  /** Runs for five seconds, and returns the nodes that sent this kind of message to the process. */
+  /**
+   * Runs for five seconds, and returns the nodes that sent a message of the given kind to {@code
+   * process} in that time.
+   */
   private List<String> sendersTo(String process, Class<? extends FormationMessage> kind) {
     formationMessages.clear();
     cluster().elapse(Duration.ofSeconds(5));
@@ -228,7 +235,10 @@ class SleepingFormationTest extends SleepFixture {
     requireNoWriteAfterLossOfFoundersDisk();
   }
 
-  /** With b away the first group has no majority, so only a second group could confirm a write. */
+  /**
+   * Restarts the founder on an empty disk, and checks that it confirms no write. While b is down,
+   * the original group has no majority, so only a second group could confirm one.
+   */
   private void requireNoWriteAfterLossOfFoundersDisk() {
     cluster().machine("a").disk().wipe();
     cluster().start("a");

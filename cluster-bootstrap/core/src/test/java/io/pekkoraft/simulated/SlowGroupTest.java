@@ -35,8 +35,9 @@ class SlowGroupTest extends SleepFixture {
   }
 
   /**
-   * The candidate must wait for a slow voter instead of starting a new term. Each new term cancels
-   * the vote that the voter is still writing, so the voter would never answer.
+   * The candidate must wait for a slow voter instead of starting a new term. Otherwise each new
+   * term would make obsolete the vote that the voter is still writing to disk, and no vote would
+   * ever count.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -142,7 +143,7 @@ class SlowGroupTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill", "pause", "cut", "stop"})
-  void a_woken_group_replaces_a_lost_leader_without_the_extended_wait(String how) {
+  void a_woken_group_replaces_a_lost_leader_without_waiting_for_ten_timeouts(String how) {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     write(leader, ADD, LIMIT);

@@ -37,7 +37,7 @@ class StartOnFullDiskTest {
   }
 
   @Test
-  void the_process_shuts_down() {
+  void the_process_can_shut_down_while_it_waits_for_disk_space() {
     cluster.terminate("a");
     cluster.await("the end", Duration.ofSeconds(5), () -> !cluster.isRunning("a"));
 
@@ -47,7 +47,7 @@ class StartOnFullDiskTest {
   }
 
   @Test
-  void a_member_is_stopped_and_started_again() {
+  void a_member_can_be_stopped_and_started_again_while_the_disk_is_full() {
     stop("a");
     cluster.machine("a").run(() -> tallies.startMember("a", cluster.system("a")));
 

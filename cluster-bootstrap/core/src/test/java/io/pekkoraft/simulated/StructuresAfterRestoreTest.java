@@ -108,7 +108,8 @@ class StructuresAfterRestoreTest {
 
   @ParameterizedTest
   @CsvSource({"RESTORE, 0", "RESTORE, 40", "RECOVER, 0", "RECOVER, 40"})
-  void old_watches_are_forgotten_and_new_ones_work(Tool tool, int newWrites) throws IOException {
+  void watches_from_the_old_epoch_end_and_new_ones_work(Tool tool, int newWrites)
+      throws IOException {
     put(REMOTE, "kept");
     keepThisState(tool);
     Values old = new Values();
@@ -122,7 +123,7 @@ class StructuresAfterRestoreTest {
     cluster.isolate(REMOTE);
     rollBack(tool);
     assertThat(done("a", one -> config(one).get("k", LIMIT)).value()).isEqualTo("kept");
-    for (int i = 0; i < newWrites; i++) { // with 40 the new log passes the old revision
+    for (int i = 0; i < newWrites; i++) { // 40 writes take the new log past the old revision
       put("a", "new");
     }
     cluster.heal();
@@ -206,7 +207,7 @@ class StructuresAfterRestoreTest {
     done("a", one -> config(one).get("k", LIMIT));
     writeUpTo(50);
     RaftHolding holder = done("a", one -> config(one).register("key", "a", LIMIT));
-    assertThat(holder.token()).as("both sessions have one id").isEqualTo(firstCommand);
+    assertThat(holder.token()).as("both sessions have the same id").isEqualTo(firstCommand);
     cluster.heal();
     cluster.elapse(Duration.ofSeconds(15));
 
@@ -239,7 +240,8 @@ class StructuresAfterRestoreTest {
   }
 
   /**
-   * Stops all members, and starts only member a, on the data directory that the tool has written.
+   * Stops all members, and lets the tool write a new data directory. Then starts only member a, on
+   * that directory.
    */
   private void rollBack(Tool tool) throws IOException {
     MEMBERS.stream()

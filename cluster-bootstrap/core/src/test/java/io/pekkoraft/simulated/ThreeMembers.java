@@ -47,7 +47,7 @@ final class ThreeMembers implements AutoCloseable {
         "a leader",
         TIMEOUT,
         () -> cluster.names().stream().anyMatch(at -> member(at).leadership() != null));
-    cluster.elapse(Duration.ofMillis(200)); // for its heartbeats to reach the others
+    cluster.elapse(Duration.ofMillis(200)); // lets the leader's heartbeats reach the others
   }
 
   @Override

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ThrowingCodeTest {
-  /** The methods that throw at present. */
+  /** The names of the methods that currently throw. */
   private final Set<String> broken = new HashSet<>();
 
   private final List<String> threw = new ArrayList<>();
@@ -297,7 +297,7 @@ final class ThrowingCodeTest {
   void a_member_stops_applying_when_a_restore_throws(String method) {
     propose("something to write");
     snapshot();
-    group.cluster.elapse(Duration.ofMillis(100)); // for the log to be compacted
+    group.cluster.elapse(Duration.ofMillis(100)); // gives the member time to compact its log
     broken.add(method);
     group.cluster.crash("a");
     group.cluster.start("a");
@@ -406,7 +406,7 @@ final class ThrowingCodeTest {
 
   @Test
   void a_singleton_whose_factory_throws_an_error_does_not_end_its_process() {
-    thrown = new NoClassDefFoundError("Pekko takes this for fatal");
+    thrown = new NoClassDefFoundError("Pekko treats this error as fatal");
     broken.add("factory");
     for (String at : group.cluster.names()) {
       group.cluster.on(

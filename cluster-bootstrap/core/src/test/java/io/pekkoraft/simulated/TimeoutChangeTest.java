@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Isolates the leader during a rolling restart that changes {@code pekko-raft.election-timeout},
- * while the leader has the longer timeout. {@link Invoicing} checks that at most one process holds
- * the singleton's lease.
+ * A rolling restart changes {@code pekko-raft.election-timeout}. Each test isolates the leader at a
+ * moment when its timeout is longer than that of the other members. {@link Invoicing} checks that
+ * at most one process holds the singleton's lease.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
@@ -52,7 +52,7 @@ class TimeoutChangeTest {
   }
 
   private static void cutOff(Invoicing shop, String home) {
-    shop.cluster.elapse(Duration.ofSeconds(4)); // until a restarted member can be elected
+    shop.cluster.elapse(Duration.ofSeconds(4)); // waits until a restarted member can be elected
     shop.lead(home);
     long token = shop.instances.newestToken();
     shop.cluster.isolate(home);

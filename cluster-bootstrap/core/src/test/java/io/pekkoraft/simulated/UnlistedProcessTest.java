@@ -25,7 +25,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Five processes run one program with one configuration, which at first lists a, b and c. */
+/**
+ * Five processes run one program with one configuration, which at first lists only a, b and c as
+ * members.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class UnlistedProcessTest {
@@ -91,7 +94,7 @@ class UnlistedProcessTest {
   }
 
   @Test
-  void a_newly_listed_process_without_join_waits_and_says_what_it_needs() {
+  void a_newly_listed_process_waits_and_reports_that_it_lacks_the_join_setting() {
     try (ApplicationCluster cluster = start("")) {
       restart(cluster, "e", list("abcde"));
       restart(cluster, "d", list("abcde"));

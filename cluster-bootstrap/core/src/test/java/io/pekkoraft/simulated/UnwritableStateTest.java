@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests a state for which every snapshot fails until a command repairs it. */
+/** Tests a state that cannot be written to a snapshot until a command repairs the state. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class UnwritableStateTest {
@@ -101,7 +101,7 @@ final class UnwritableStateTest {
   }
 
   @Test
-  void the_error_is_cleared_after_the_repair_although_the_group_would_sleep() {
+  void the_error_is_cleared_after_the_repair_although_the_group_sleeps_when_idle() {
     try (ThreeMembers group = new ThreeMembers(kit.config("pekko-raft.sleep.after = 1 ms"))) {
       propose(group, BREAK);
       group.cluster.elapse(Duration.ofMillis(300));

@@ -180,7 +180,7 @@ class WatchTest {
     String leader = leader();
     RaftMap<String> busy = at(leader).map("busy", Codec.text());
     List<CompletionStage<?>> writes = new ArrayList<>();
-    for (int i = 0; i < 11; i++) { // all at once: no watcher gets to read in between
+    for (int i = 0; i < 11; i++) { // all at once, so that no watcher can read in between
       RaftMap.Step<String> step = busy.step();
       for (int key = 0; key < 1000; key++) {
         step.put("k" + key, "v");
@@ -193,7 +193,10 @@ class WatchTest {
 
     PlainWatcher behind = new PlainWatcher();
     cluster.on("a", system -> config("a").watch("", 0, behind));
-    cluster.await("a watcher that lacks a dropped change", LIMIT, () -> behind.isForgotten);
+    cluster.await(
+        "the end of a watch that needs a change that was discarded",
+        LIMIT,
+        () -> behind.isForgotten);
   }
 
   @Test
@@ -327,7 +330,9 @@ class WatchTest {
     awaitFailure(watcher, Reason.CLOSED);
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(watcher.values).containsExactly("first");
-    assertThat(plain.isForgotten).as("it would only start another watch").isFalse();
+    assertThat(plain.isForgotten)
+        .as("forgotten() must not be called, because it would start another watch")
+        .isFalse();
     assertThat(cancelled.failures).isEmpty();
   }
 
@@ -357,7 +362,7 @@ class WatchTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 40})
-  void after_a_second_formation_old_watches_are_forgotten_and_new_ones_work(int newWrites) {
+  void after_the_group_is_formed_again_old_watches_end_and_new_ones_work(int newWrites) {
     PlainWatcher old = watch(REMOTE, new PlainWatcher());
     for (int i = 0; i < 20; i++) {
       put("a", "old");
@@ -369,7 +374,7 @@ class WatchTest {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
     MEMBERS.forEach(cluster::start);
-    for (int i = 0; i < newWrites; i++) { // with 40 the new log passes the old revision
+    for (int i = 0; i < newWrites; i++) { // 40 writes take the new log past the old revision
       put("a", "new");
     }
     RaftHolding held = done("a", () -> at("a").lock("l").acquire(LIMIT));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A loop sends more concurrent writes than the number of replies that a session can store. */
+/** A loop sends so many concurrent writes that a session cannot store all their replies. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class WriteLoopTest {
@@ -82,7 +82,7 @@ final class WriteLoopTest {
   }
 
   @Test
-  void the_client_used_by_ask_also_accepts_max_requests_commands() {
+  void the_client_behind_the_typed_api_also_accepts_commands_up_to_max_requests() {
     byte[] command = Layout.command(new Command.Release("lock", "nobody", true));
     List<CompletableFuture<Outcome>> asked =
         cluster.on(

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs with H2. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a
- * database whose tables may be dropped.
+ * Tests {@link Fenced} with the H2 database. For PostgreSQL, pass {@code
+ * -Draft.fenced.url=jdbc:postgresql://...} with a database whose tables may be dropped.
  */
 @Tag("slow")
 public class FencedTest {
@@ -161,7 +161,7 @@ public class FencedTest {
   void a_frozen_transaction_neither_delays_the_successor_nor_commits(int level)
       throws SQLException {
     try (Connection frozen = begin(instance(1), level, 1)) {
-      frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes its snapshot
+      frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes a DB snapshot
       instance(2);
       assertThatThrownBy(() -> frozen.setTransactionIsolation(level))
           .hasMessageContaining("roll back");
@@ -188,7 +188,7 @@ public class FencedTest {
   void a_stale_or_repeated_claim_does_not_disturb_the_present_instance(int level)
       throws SQLException {
     try (Connection present = begin(instance(2), level, 1)) {
-      present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes its snapshot
+      present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes a DB snapshot
       assertThatThrownBy(() -> instance(1)).isInstanceOf(StaleTokenException.class);
       instance(2);
       present.commit();
@@ -238,7 +238,10 @@ public class FencedTest {
     }
   }
 
-  /** Returns a data source that records before each commit whether the token's row is locked. */
+  /**
+   * Returns a data source that, before each commit, records whether the row with the fencing token
+   * is locked.
+   */
   private DataSource reportingLocks(List<Boolean> locked) {
     return proxy(
         DataSource.class,
@@ -261,7 +264,7 @@ public class FencedTest {
         Proxy.newProxyInstance(FencedTest.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /** The body of an H2 function. */
+  /** Implements the SQL function {@code add_invoice} in H2. */
   public static int insert(Connection connection) throws SQLException {
     return connection.createStatement().executeUpdate(INSERT);
   }
@@ -356,7 +359,7 @@ public class FencedTest {
   }
 
   @Test
-  void a_token_may_repeat_but_not_shrink_and_names_are_independent() throws SQLException {
+  void a_token_may_repeat_but_not_decrease_and_each_name_has_its_own_token() throws SQLException {
     DataSource first = instance(2);
     instance(2);
     Fenced.dataSource(pool, new FencingToken(Long.MAX_VALUE));

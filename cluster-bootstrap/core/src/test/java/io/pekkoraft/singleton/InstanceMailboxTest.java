@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import scala.Option;
 
-/** Tests how an instance starts and stops with a mailbox that the application has chosen. */
+/**
+ * Tests how a singleton's instance starts and stops with a mailbox that the application has chosen.
+ */
 @Tag("pekko-internals")
 @ExtendWith(QuietLog.class)
 class InstanceMailboxTest {
@@ -54,7 +56,7 @@ class InstanceMailboxTest {
               """)
           .start();
 
-  /** Swallows all signals. */
+  /** A behaviour that records its start and its messages, and ignores all signals. */
   private final Behavior<Object> listener =
       Behaviors.setup(
           context -> {
@@ -86,7 +88,8 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void a_deployed_mailbox_is_used_and_paused_and_no_message_overtakes_the_start() {
+  void
+      a_mailbox_from_the_deployment_config_is_used_and_delivers_nothing_before_the_instance_starts() {
     ActorRef<Object> proxy =
         startPaused(
             RaftSingletonActor.of(listener, "one")
@@ -115,7 +118,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_unpaused_seconds() {
+  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_seconds_not_counting_pauses() {
     startPaused(RaftSingletonActor.of(listener, "one"), 1);
     run(() -> session.hold(NAME, 1));
     run(() -> session.offered(NAME).handOver(1));

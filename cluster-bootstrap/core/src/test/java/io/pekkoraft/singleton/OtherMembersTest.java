@@ -60,7 +60,10 @@ class OtherMembersTest {
     return members.voters().stream().map(voter -> voter.id().value()).toList();
   }
 
-  /** Removes a member. Retries, because the previous change may still appear to be in progress. */
+  /**
+   * Removes a member. The request is retried, because the previous change may still appear to be in
+   * progress.
+   */
   private static void remove(ApplicationCluster cluster, String by, String who) {
     MembershipOutcome outcome = null;
     for (int i = 0; i < 20 && !(outcome instanceof MembershipOutcome.Changed); i++) {

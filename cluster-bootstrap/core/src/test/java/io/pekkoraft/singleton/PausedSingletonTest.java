@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class PausedSingletonTest {
   @Test
-  void a_pause_violates_none_of_pekkos_guarantees() {
+  void pausing_a_singleton_violates_none_of_pekkos_guarantees_for_actors() {
     RandomPauses.check(PausedSingletonTest::start);
   }
 

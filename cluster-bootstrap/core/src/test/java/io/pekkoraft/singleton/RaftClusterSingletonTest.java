@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.concurrent.duration.FiniteDuration;
 
-/** Runs unchanged code for Pekko's {@code ClusterSingleton} on {@link RaftClusterSingleton}. */
+/**
+ * Code that was written for Pekko's {@code ClusterSingleton} runs unchanged on {@link
+ * RaftClusterSingleton}.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class RaftClusterSingletonTest {
@@ -167,8 +170,8 @@ class RaftClusterSingletonTest {
   }
 
   /**
-   * Detects changes in a Pekko upgrade, because Pekko does not officially support replacing {@code
-   * ClusterSingleton}.
+   * Pekko does not officially support replacing {@code ClusterSingleton}, so this test detects
+   * whether a new Pekko version changes the classes involved.
    */
   @Test
   void pekkos_singleton_classes_have_the_expected_methods_and_fields() {

@@ -46,12 +46,15 @@ class RaftSingletonNodesTest {
   private record Act(String singleton, String node, long token, String what) {}
 
   @Test
-  void singletons_are_spread_and_come_back_when_their_node_is_gone() throws IOException {
+  void singletons_are_spread_over_the_nodes_and_restart_elsewhere_when_their_node_crashes()
+      throws IOException {
     try (Nodes nodes = new Nodes(temp)) {
       List<String> names = List.of("s0", "s1", "s2", "s3", "s4", "s5");
       init(nodes, names);
       names.forEach(name -> answer(name, "a"));
-      await("each node hosts two", () -> names.stream().map(this::hosts).distinct().count() == 3);
+      await(
+          "each node hosts two singletons",
+          () -> names.stream().map(this::hosts).distinct().count() == 3);
 
       Act before = answer("s0", "a");
       String killed = before.node();
@@ -66,7 +69,7 @@ class RaftSingletonNodesTest {
   }
 
   @Test
-  void a_node_that_leaves_hands_over_before_another_acts() throws IOException {
+  void a_node_that_shuts_down_stops_its_instance_before_the_successor_acts() throws IOException {
     try (Nodes nodes = new Nodes(temp)) {
       init(nodes, List.of("one"));
       Act before = answer("one", "a");

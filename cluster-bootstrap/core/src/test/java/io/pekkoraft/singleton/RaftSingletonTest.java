@@ -22,7 +22,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void a_name_is_started_once_in_a_process() {
+  void a_second_init_with_the_same_name_returns_the_same_proxy() {
     RaftSingleton singletons = singletons("");
     ActorRef<String> proxy = singletons.init(singleton("one"));
     assertThat(singletons.<String>init(singleton("one"))).isSameAs(proxy);
@@ -88,7 +88,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void a_stop_message_may_be_required() {
+  void a_setting_makes_the_stop_message_mandatory() {
     RaftSingletonActor<String> without = RaftSingletonActor.of(Behaviors.empty(), "one");
     RaftSingleton strict = singletons("pekko-raft.singleton.require-stop-message = on");
     assertThatIllegalArgumentException()
@@ -100,7 +100,7 @@ class RaftSingletonTest {
   }
 
   @Test
-  void a_buffer_cannot_be_negative() {
+  void the_buffer_size_cannot_be_negative() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> singletons("pekko-raft.singleton.buffer-size = -1"))
         .withMessageContaining("pekko-raft.singleton.buffer-size");

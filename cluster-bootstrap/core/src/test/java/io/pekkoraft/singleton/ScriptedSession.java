@@ -14,7 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
-/** A fake session. The test decides which leases are held, and inspects the recorded calls. */
+/**
+ * A fake {@link Session} with the coordination group. The test decides which leases are held, and
+ * inspects the recorded calls.
+ */
 final class ScriptedSession implements Session {
   final Map<String, Offer> offers = new ConcurrentHashMap<>();
   final BlockingQueue<Location> acting = new LinkedBlockingQueue<>();
@@ -31,7 +34,7 @@ final class ScriptedSession implements Session {
     held.remove(name);
   }
 
-  /** Returns the offer that this process registered for the name. */
+  /** Returns the {@link Offer} with which this process volunteered to host the named singleton. */
   Offer offered(String name) {
     return Objects.requireNonNull(offers.get(name), name);
   }
@@ -100,6 +103,6 @@ final class ScriptedSession implements Session {
 
   @Override
   public CompletionStage<Void> leave(Duration timeout) {
-    throw new UnsupportedOperationException("singletons do not leave by themselves");
+    throw new UnsupportedOperationException("singletons do not leave the session themselves");
   }
 }

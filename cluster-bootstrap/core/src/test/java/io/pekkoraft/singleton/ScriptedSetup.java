@@ -2,7 +2,10 @@ package io.pekkoraft.singleton;
 
 import org.apache.pekko.actor.typed.ExtensionSetup;
 
-/** Puts a test's session in the place of the real one. */
+/**
+ * Makes {@link RaftSingleton} use a {@link ScriptedSession} instead of a real session with the
+ * coordination group.
+ */
 final class ScriptedSetup extends ExtensionSetup<RaftSingleton> {
   ScriptedSetup(ScriptedSession session) {
     super(RaftSingleton.Id.INSTANCE, system -> new RaftSingleton(system, session));

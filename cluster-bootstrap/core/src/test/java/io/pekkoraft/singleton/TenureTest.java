@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the life cycle of an instance, and the proxy's behavior at each stage. */
+/** Tests the life cycle of a singleton's instance, and the proxy's behavior at each stage. */
 @Tag("pekko-internals")
 @Tag("slow")
 class TenureTest {
@@ -98,7 +98,7 @@ class TenureTest {
   }
 
   @Test
-  void an_assigned_name_is_started_with_its_token_and_found_by_the_proxy() throws Exception {
+  void an_assigned_singleton_starts_with_its_token_and_the_proxy_finds_it() throws Exception {
     proxy.tell("early");
     await(() -> assertThat(status().buffered()).isEqualTo(1));
     Location location = assign(7);
@@ -176,7 +176,7 @@ class TenureTest {
   }
 
   @Test
-  void a_lost_instance_handles_nothing_any_more() throws Exception {
+  void an_instance_that_lost_its_lease_handles_no_more_messages() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     proxy.tell("hang");
     heard.expectMessage("7 started");
@@ -189,15 +189,16 @@ class TenureTest {
     offer().lost(7);
     handlerMayReturn.countDown();
     heard.expectMessage("7 stopped");
-    session.located(NAME, Optional.of(assign(9))); // Waits until the host has seen the stop.
+    session.located(NAME, Optional.of(assign(9))); // assign() waits until instance 7 has stopped.
     assertThat(session.released).isEmpty();
     heard.expectMessage("9 started");
     heard.expectMessage("9 after the end of the lease");
-    heard.expectNoMessage(SHORT); // "behind it" did not come through a proxy.
+    heard.expectNoMessage(SHORT); // "behind it" is dropped: it did not come through a proxy.
   }
 
   @Test
-  void a_lost_instance_stops_although_senders_wait_for_room_in_its_mailbox() throws Exception {
+  void an_instance_that_lost_its_lease_stops_although_senders_wait_for_room_in_its_mailbox()
+      throws Exception {
     String name = "singleton/full";
     singletons.init(
         RaftSingletonActor.of(this::instance, "full")
@@ -250,7 +251,8 @@ class TenureTest {
   }
 
   @Test
-  void a_pause_keeps_messages_and_ends_by_itself() throws Exception {
+  void a_paused_instance_keeps_its_messages_and_resumes_when_its_lease_is_valid_again()
+      throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     session.holdNothing(NAME);
@@ -260,7 +262,7 @@ class TenureTest {
     proxy.tell("two");
     await(() -> assertThat(status().kept()).isEqualTo(2));
     heard.expectNoMessage(SHORT);
-    session.hold(NAME, 7); // The session does not call resumed().
+    session.hold(NAME, 7); // The instance must notice this without a call of resumed().
     heard.expectMessage("7 one");
     heard.expectMessage("7 two");
     await(() -> assertThat(status().paused()).isFalse());
@@ -269,7 +271,7 @@ class TenureTest {
   }
 
   @Test
-  void a_pause_keeps_more_messages_than_the_proxy_would() throws Exception {
+  void a_paused_instance_keeps_more_messages_than_fit_into_the_proxys_buffer() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     session.holdNothing(NAME);
@@ -332,7 +334,7 @@ class TenureTest {
   }
 
   @Test
-  void the_proxy_follows_the_session_even_to_a_lower_token() {
+  void the_proxy_uses_the_latest_location_even_if_its_token_is_lower() {
     TestProbe<String> seven = kit.createTestProbe(String.class);
     TestProbe<String> nine = kit.createTestProbe(String.class);
     session.located(NAME, Optional.of(at(seven, 7)));
@@ -343,7 +345,7 @@ class TenureTest {
     nine.expectMessage("two");
     session.located(NAME, Optional.empty());
     proxy.tell("three");
-    session.located(NAME, Optional.of(at(seven, 7))); // as in a group that was formed again
+    session.located(NAME, Optional.of(at(seven, 7))); // as if the group had been formed again
     seven.expectMessage("three");
   }
 

@@ -15,7 +15,7 @@ class UnusedSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"application", "cluster", "dev", "test"})
-  void defaults_and_our_includes_are_not_reported(String file) {
+  void defaults_and_the_librarys_own_config_files_are_not_reported(String file) {
     Config config = load("include required(classpath(\"pekko-raft-" + file + ".conf\"))");
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).isEmpty();
@@ -34,7 +34,8 @@ class UnusedSettingsTest {
         "pekko.actor.deployment.\"/singletonManager*/*\".dispatcher = mine",
         "pekko.actor.deployment.\"/singletonProxy*\".dispatcher = mine"
       })
-  void init_and_setup_both_report_an_unused_setting_once(String line) {
+  void an_unused_setting_is_reported_once_by_raft_singleton_init_and_by_the_cluster_singleton_setup(
+      String line) {
     Config config = load("include classpath(\"pekko-raft-cluster.conf\")\n" + line);
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).containsExactly(line);
@@ -43,7 +44,7 @@ class UnusedSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"min-nr-of-members = 3", "role.backend.min-nr-of-members = 2"})
-  void setup_does_not_report_the_minimum_size_of_a_cluster(String line) {
+  void the_cluster_singleton_setup_does_not_report_min_nr_of_members_as_unused(String line) {
     Config config = load("pekko.cluster." + line);
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS))

@@ -38,7 +38,8 @@ class UserGuardianTest {
   }
 
   @Test
-  void system_actors_keep_working_until_the_actor_has_stopped() throws InterruptedException {
+  void at_termination_system_actors_keep_working_until_the_spawned_user_actor_has_stopped()
+      throws InterruptedException {
     CompletableFuture<Boolean> mayStop = new CompletableFuture<>();
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ending");
     try {

@@ -1,4 +1,6 @@
-/** Start at {@link io.pekkoraft.singleton.RaftClusterSingletonTest}. */
+/**
+ * Tests of singletons. Start reading at {@link io.pekkoraft.singleton.RaftClusterSingletonTest}.
+ */
 @NullMarked
 package io.pekkoraft.singleton;
 

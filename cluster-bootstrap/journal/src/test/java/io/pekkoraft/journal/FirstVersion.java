@@ -4,12 +4,16 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.util.function.Predicate;
 
-/** Makes a member look to its leader like release 0.3.0, which has only state machine version 1. */
+/**
+ * Makes the leader believe that a member runs release 0.3.0, which has only state machine version
+ * 1.
+ */
 public final class FirstVersion {
   private FirstVersion() {}
 
   /**
-   * Caps the version in a heartbeat reply of the given groups at 1. Other messages are unchanged.
+   * If the message is a heartbeat reply in one of the given groups, returns a copy that offers at
+   * most version 1. Other messages are returned unchanged.
    */
   public static Object offeredBy(Object message, Predicate<String> groups) {
     if (!(message instanceof Envelope envelope

@@ -11,7 +11,10 @@ public final class JournalVersions {
 
   private JournalVersions() {}
 
-  /** Waits until all members are in version 2, and have sent their first reports. */
+  /**
+   * Waits until all members use version 2, and the voters have reported their clocks and disks for
+   * the first time.
+   */
   public static void awaitSecond(ApplicationCluster cluster) {
     for (String node : cluster.names()) {
       var ready = cluster.on(node, it -> RaftJournal.get(it).whenReady(LIMIT));

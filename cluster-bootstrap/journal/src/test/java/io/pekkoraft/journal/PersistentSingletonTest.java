@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An event-sourced singleton without a stop message, on the replicated journal. */
+/** Tests an event-sourced singleton that uses the replicated journal and has no stop message. */
 @Tag("slow")
 @Tag("pekko-internals")
 @ExtendWith(QuietLog.class)
@@ -91,7 +91,7 @@ class PersistentSingletonTest {
   }
 
   @Test
-  void a_handover_without_a_shutdown_waits_as_long_as_the_stash_drains() {
+  void a_handover_without_a_shutdown_waits_until_the_stash_is_empty() {
     try (ApplicationCluster cluster = start(3)) {
       fillStash(cluster, 300);
       String first = host;

@@ -12,6 +12,8 @@ public final class Warnings {
   private Warnings() {}
 
   /**
+   * Returns the warnings that a class logs while the action runs.
+   *
    * @param type the name of the logging class, relative to the journal's package
    */
   public static List<String> of(String type, Runnable action) {
@@ -22,7 +24,7 @@ public final class Warnings {
     return of((Logger) LoggerFactory.getLogger(type), Level.WARN, action);
   }
 
-  /** Also collects the lines of the level INFO. */
+  /** Returns both the warnings and the INFO lines that a class logs while the action runs. */
   public static List<String> withInfo(Class<?> type, Runnable action) {
     return of((Logger) LoggerFactory.getLogger(type), Level.INFO, action);
   }

@@ -18,8 +18,8 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules for {@code init}, the proxy and a running instance. {@link SingletonContractIT} runs
- * them.
+ * Compares Pekko's singleton with ours: {@code init}, the proxy and a running instance. {@link
+ * SingletonContractIT} runs these tests on each {@link Form} of singleton.
  */
 interface DeliveryContract {
   SideBySide threeNodes();
@@ -63,7 +63,7 @@ interface DeliveryContract {
 
   @Test
   default void
-      a_role_limits_the_hosts_and_the_proxy_buffers_the_latest_messages_until_one_exists() {
+      the_proxy_buffers_the_latest_messages_until_a_node_with_the_role_hosts_the_singleton() {
     SideBySide all = threeNodes();
     all.each(
         c -> {
@@ -179,7 +179,10 @@ interface DeliveryContract {
         form -> form == Form.RAFT_SINGLETON ? 0L : 2L);
   }
 
-  /** Returns 0 if a name is refused. */
+  /**
+   * Initializes a singleton for each name, and returns the number of distinct proxies, or 0 if a
+   * name is refused.
+   */
   private static long distinctProxies(FormCluster cluster, String... names) {
     ClusterSingletonSettings settings =
         ClusterSingletonSettings.create(cluster.oldest()).withRole("nobody");

@@ -1,6 +1,9 @@
 package io.pekkoraft.singleton.contract;
 
-/** The rows of the table of differences in {@code docs/singleton.md}. */
+/**
+ * The situations in which our singleton differs from Pekko's. Each is a row of a table in {@code
+ * docs/singleton.md}.
+ */
 enum Difference {
   NO_LEADER("The group has no leader"),
   LAST_NODE("The host shuts down without a majority"),

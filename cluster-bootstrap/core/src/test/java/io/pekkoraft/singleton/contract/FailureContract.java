@@ -10,7 +10,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** The rules for crashes, cuts and a missing majority. {@link SingletonContractIT} runs them. */
+/**
+ * Compares Pekko's singleton with ours during crashes, network partitions and the loss of a
+ * majority. {@link SingletonContractIT} runs these tests on each {@link Form} of singleton.
+ */
 interface FailureContract {
   SideBySide threeNodes();
 
@@ -56,7 +59,8 @@ interface FailureContract {
   }
 
   @Test
-  default void a_pause_without_a_leader_loses_no_message_and_respects_cancel_and_unwatch() {
+  default void
+      an_instance_paused_for_lack_of_a_leader_loses_no_message_and_can_still_cancel_and_unwatch() {
     SideBySide all = threeNodes();
     all.each(c -> c.host("paused"));
     all.each(c -> c.singleton("paused").tell(c.oldest(), "hold-and-arm"));

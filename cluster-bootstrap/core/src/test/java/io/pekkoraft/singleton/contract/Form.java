@@ -14,7 +14,10 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** The ways to run a singleton. */
+/**
+ * The ways to run a singleton that the contract tests compare. The first two use Pekko's singleton,
+ * and the last two use ours.
+ */
 enum Form {
   PEKKO_WITH_RESOLVER,
   PEKKO_WITH_OUR_DOWNING,
@@ -51,7 +54,10 @@ enum Form {
     return system;
   }
 
-  /** For {@link RaftSingleton}, the description is translated as far as that API allows. */
+  /**
+   * Initializes the singleton, and returns its proxy. For {@link RaftSingleton}, it converts
+   * Pekko's {@code SingletonActor} and drops the settings that have no equivalent.
+   */
   ActorRef<String> init(ActorSystem<?> system, SingletonActor<String> actor) {
     if (this != RAFT_SINGLETON) {
       return ClusterSingleton.get(system).init(actor);

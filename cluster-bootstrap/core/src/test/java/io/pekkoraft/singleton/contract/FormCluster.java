@@ -20,14 +20,19 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.MemberStatus;
 
-/** A Pekko Cluster in this JVM whose singletons have one {@link Form}. Node 0 has the role n0. */
+/**
+ * A Pekko Cluster in this JVM that runs all its singletons in the same {@link Form}. Each node has
+ * a role named after its number: n0, n1 or n2.
+ */
 final class FormCluster {
-  /** This is long enough that a busy machine causes no failover. */
+  /** The timeout is long enough that a busy machine causes no failover. */
   static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
   static final Duration LEASE_IS_OVER = ELECTION_TIMEOUT.plusMillis(500);
 
-  /** All traffic uses Artery, which a test can cut. */
+  /**
+   * With these settings all traffic uses Artery, so that a test can cut the links between nodes.
+   */
   private static final String SETTINGS =
       """
       pekko {
@@ -104,7 +109,7 @@ final class FormCluster {
     systems.remove(node);
     systems.put(node, system);
     link(system, true);
-    // Pekko's handover needs a manager on the next node.
+    // Pekko can hand a singleton over only to a node that has initialized it.
     subjects.values().forEach(subject -> subject.init(system));
   }
 
@@ -157,7 +162,7 @@ final class FormCluster {
     return all.get(all.size() - 1);
   }
 
-  /** Returns the singleton with this name. It runs once a node has initialized it. */
+  /** Returns the singleton with this name. It does not run until a node has initialized it. */
   Subject singleton(String name) {
     return subjects.computeIfAbsent(name, any -> new Subject(form, name));
   }
@@ -188,7 +193,7 @@ final class FormCluster {
     awaitEnd(system);
   }
 
-  /** Cuts a node off and terminates it, so that the other nodes get no notice. */
+  /** Simulates a crash. The node is cut off before it terminates, so it cannot tell the others. */
   void crash(ActorSystem<?> system) {
     link(system, false);
     system.terminate();

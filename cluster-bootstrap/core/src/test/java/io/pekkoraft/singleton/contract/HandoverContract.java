@@ -10,7 +10,10 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.Test;
 
-/** The rules for a host that ends in an orderly way. {@link SingletonContractIT} runs them. */
+/**
+ * Compares Pekko's singleton with ours when the host shuts down, leaves or is downed. {@link
+ * SingletonContractIT} runs these tests on each {@link Form} of singleton.
+ */
 interface HandoverContract {
   SideBySide threeNodes();
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The rules for where and when an instance starts. The tests share clusters that grow from one
- * node.
+ * Compares where and when an instance starts, for each {@link Form} of singleton. The tests run in
+ * order and share their clusters, which start with one node and grow.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -68,7 +68,7 @@ class PlacementContractIT {
 
     all.each(c -> c.join(c.youngest()));
     all.same("minimum", "start");
-    Waiting.letPass(Duration.ofSeconds(3)); // This is longer than rebalance-after.
+    Waiting.letPass(Duration.ofSeconds(3)); // The wait is longer than rebalance-after.
     all.differs(Difference.JOIN, starts, form -> form == Form.RAFT_SINGLETON ? 4 : 3);
 
     all.each(c -> c.singleton("young").init(c.youngest()));
@@ -115,7 +115,7 @@ class PlacementContractIT {
     all.each(
         c -> {
           c.join(c.oldest());
-          // Our downing serves only one data center.
+          // The downing provider of pekko-raft supports only one data center.
           if (c.form() != Form.PEKKO_WITH_OUR_DOWNING) {
             c.start(2, "pekko.cluster.multi-data-center.self-data-center = east");
             c.join(c.youngest());

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
-/** A lease that the test grants and revokes. It is refused at first. */
+/** A lease that the test grants and revokes. At first, every attempt to acquire it fails. */
 public final class ScriptedLease extends Lease {
   private static final ExtensionId<Control> ID =
       new ExtensionId<>() {

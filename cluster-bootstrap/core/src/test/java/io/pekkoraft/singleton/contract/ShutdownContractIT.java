@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules for a shutdown of several nodes or of the whole Cluster. Only node 0 has a member. */
+/**
+ * Compares Pekko's singleton with ours when several nodes, or the whole Cluster, shut down. Only
+ * node 0 runs a member of the coordination group.
+ */
 @Tag("slow")
 class ShutdownContractIT {
   @Test

@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One cluster for each {@link Form}. A test acts on all of them at once, and compares them. */
+/**
+ * Holds one cluster for each {@link Form} of singleton. A test acts on all of them at once, and
+ * compares them.
+ */
 final class SideBySide implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -45,8 +48,9 @@ final class SideBySide implements AutoCloseable {
   }
 
   /**
-   * Waits until all forms show their expected values at the same moment. A form that must not
-   * change is therefore observed until the other forms have changed.
+   * Waits until all forms show their expected values at the same moment. So if one form's value is
+   * expected to stay the same, it must still be the same after the other forms' values have
+   * changed.
    */
   <T> void differs(Difference row, Function<FormCluster, T> observed, Function<Form, T> expected) {
     await(row.situation(), observed, expected);

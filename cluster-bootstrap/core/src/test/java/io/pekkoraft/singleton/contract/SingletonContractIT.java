@@ -9,7 +9,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the parts of the contract that share clusters of three members, which are slow to start. */
+/**
+ * Runs the tests of the three contract interfaces, which compare Pekko's singleton with ours. They
+ * share their three-node clusters, because these are slow to start.
+ */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -15,7 +15,7 @@ import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** A journal in memory that all nodes share. Its writes are slow, so that commands are stashed. */
+/** An in-memory journal that all nodes share. Its writes are slow, so that commands are stashed. */
 public final class SlowJournal extends AsyncWriteJournal {
   private static final Map<String, List<PersistentRepr>> EVENTS = new ConcurrentHashMap<>();
 

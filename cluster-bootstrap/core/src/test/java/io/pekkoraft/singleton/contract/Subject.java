@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * each of its messages, and {@code end}.
  */
 final class Subject {
-  /** This message is counted, and is no part of the history. */
+  /** A message that is only counted, and is not recorded in the history. */
   static final String PING = "ping";
 
   private final Form form;
@@ -70,7 +70,7 @@ final class Subject {
     List.of(messages).forEach(init(from)::tell);
   }
 
-  /** Lets the handler of {@code hold} return. */
+  /** Unblocks an instance that is handling the message {@code hold} or {@code hold-and-arm}. */
   void release() {
     released.complete(true);
   }
@@ -162,7 +162,9 @@ final class Subject {
     }
 
     /**
-     * Blocks, and then starts a timer and a watch whose messages queue up after the waiting ones.
+     * Blocks until {@link Subject#release} is called. Then starts a timer, and watches a child that
+     * stops at once. The messages of the timer and the watch queue up behind those already in the
+     * mailbox.
      */
     private void holdAndArm() {
       released.join();

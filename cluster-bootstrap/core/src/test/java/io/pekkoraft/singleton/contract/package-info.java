@@ -1,6 +1,6 @@
 /**
- * Runs the same programs on Pekko's singleton and on ours. A result is either the same in each
- * {@code Form}, or a {@code Difference} that the manual lists.
+ * Runs the same programs on Pekko's singleton and on ours. Each result must be the same for every
+ * {@code Form} of singleton, unless the manual lists it as a {@code Difference}.
  */
 @NullMarked
 package io.pekkoraft.singleton.contract;

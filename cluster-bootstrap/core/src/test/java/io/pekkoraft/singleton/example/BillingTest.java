@@ -65,7 +65,9 @@ class BillingTest {
                 .formatted(CborSerializable.class.getName()));
   }
 
-  /** A second call of {@code init} returns the proxy of the first. */
+  /**
+   * Asks for the next number. Calling {@code Billing.start} again only returns the existing proxy.
+   */
   private long next(ApplicationCluster cluster, String process) {
     var issued = cluster.on(process, system -> Billing.next(system, Billing.start(system, table)));
     return cluster.await("a number", LIMIT, issued).number();

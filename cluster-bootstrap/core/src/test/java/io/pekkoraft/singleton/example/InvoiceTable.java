@@ -8,7 +8,7 @@ public final class InvoiceTable {
   private long token;
   private boolean unavailable;
 
-  /** Makes the next statement with a token fail, as when the database is down for a moment. */
+  /** Makes the next call of {@link #next(long)} fail, as when the database is down for a moment. */
   synchronized void failOnce() {
     unavailable = true;
   }

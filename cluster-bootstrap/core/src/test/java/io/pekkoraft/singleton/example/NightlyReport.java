@@ -6,11 +6,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 
-/** The use of a lease that {@code docs/leases.md} links to. */
+/** An example of a job that runs under a lease. {@code docs/leases.md} links to this file. */
 final class NightlyReport {
   private NightlyReport() {}
 
-  /** Runs the steps, unless another process is doing so. Returns whether all of them ran here. */
+  /**
+   * Runs the steps, unless another process is doing so. Returns whether all steps ran in this
+   * process.
+   */
   static CompletionStage<Boolean> run(ActorSystem<?> system, List<Runnable> steps) {
     String owner = system.address().toString();
     Lease lease = LeaseProvider.get(system).getLease("nightly-report", "pekko-raft.lease", owner);

@@ -32,7 +32,10 @@ class ShownDiffTest {
     return rest.subList(0, rest.indexOf("```"));
   }
 
-  /** Returns the lines that only the first file has, ignoring class names and comments. */
+  /**
+   * Returns the lines that are in {@code one} but not in {@code other}, except for comments and
+   * lines with the example's class name.
+   */
   private static List<String> code(List<String> one, List<String> other) {
     return one.stream()
         .filter(line -> !other.contains(line))

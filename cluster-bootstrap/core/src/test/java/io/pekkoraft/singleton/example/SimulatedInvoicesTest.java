@@ -16,7 +16,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.junit.jupiter.api.Tag;
 
-/** The invoice numbers on virtual time, as docs/testkit.md shows it. */
+/**
+ * Tests the singleton for invoice numbers on virtual time. {@code docs/testkit.md} shows this test.
+ */
 @Tag("slow")
 class SimulatedInvoicesTest {
   // docs: begin singleton
@@ -55,11 +57,11 @@ class SimulatedInvoicesTest {
   void one_instance_remains_after_all_faults_have_healed(ApplicationCluster cluster) {
     cluster.await("an instance", Duration.ofSeconds(10), () -> instances.alive() == 1);
     cluster.isolate(instances.processes().get(0));
-    cluster.await("the next", Duration.ofSeconds(2), () -> instances.alive() == 2);
+    cluster.await("the next instance", Duration.ofSeconds(2), () -> instances.alive() == 2);
 
     cluster.heal();
-    cluster.await("only the next", Duration.ofSeconds(5), () -> instances.alive() == 1);
+    cluster.await("only the next instance", Duration.ofSeconds(5), () -> instances.alive() == 1);
     cluster.faults(Duration.ofSeconds(10));
-    cluster.await("one in the end", Duration.ofSeconds(10), () -> instances.alive() == 1);
+    cluster.await("one instance in the end", Duration.ofSeconds(10), () -> instances.alive() == 1);
   }
 }

@@ -3,7 +3,10 @@ package io.pekkoraft.singleton.example;
 import io.pekkoraft.singleton.FencingToken;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The invoice numbers under Pekko's singleton, where the table cannot tell instances apart. */
+/**
+ * Creates {@link InvoiceNumbers} for Pekko's singleton, which has no fencing token. Every instance
+ * uses token 0, so the table cannot tell the instances apart.
+ */
 final class UnfencedNumbers {
   private UnfencedNumbers() {}
 

@@ -5,7 +5,7 @@ import io.pekkoraft.singleton.RaftSingletonActor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The code after the migration. It uses a lease, and the table refuses a replaced instance. */
+/** The code after the migration from Pekko's singleton. The table refuses a replaced instance. */
 public final class WithRaftSingleton {
   private WithRaftSingleton() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The documented examples that use Pekko's own interfaces, in one real process. */
+/** Runs the manual's examples for Pekko's singleton and lease APIs in one real process. */
 @Tag("slow")
 class WithoutClusterTest {
   @SuppressWarnings("NullAway.Init")

@@ -89,7 +89,7 @@ class ChosenPropsIT {
     nodes.close();
   }
 
-  /** Notes the name of the thread that handles each message. */
+  /** Returns a behaviour that records the name of the thread that handles each message. */
   private static Behavior<String> noting(List<String> handled) {
     return Behaviors.receiveMessage(
         message -> {
@@ -98,7 +98,10 @@ class ChosenPropsIT {
         });
   }
 
-  /** Starts the entity "cart" of a new type, and returns the thread of its first message. */
+  /**
+   * Starts the entity "cart" of a new type, and returns the name of the thread that handled its
+   * first message.
+   */
   private String handledBy(String typeName, org.apache.pekko.actor.typed.Props props) {
     List<String> handled = new CopyOnWriteArrayList<>();
     EntityTypeKey<String> type = EntityTypeKey.create(String.class, typeName);
@@ -110,8 +113,8 @@ class ChosenPropsIT {
   }
 
   /**
-   * The remember-entities store and the classic entity need a deque, which the typed entities'
-   * mailbox lacks.
+   * The remember-entities store and the classic entity need a deque-based mailbox, and the mailbox
+   * for typed entities is not deque-based.
    */
   @Test
   void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
@@ -140,13 +143,13 @@ class ChosenPropsIT {
         .actorSelection("/system/sharding/own/*")
         .tell(PoisonPill.getInstance(), ActorRef.noSender());
 
-    Waiting.await("the shard has remembered it").until(() -> OWNERS.size() > 1);
+    Waiting.await("the shard has restarted the remembered entity").until(() -> OWNERS.size() > 1);
     assertThat(OWNERS).containsExactly("cart", "cart");
   }
 
   /**
-   * The coordinator takes no lease of its own. Its gated mailbox, which pauses when the node's
-   * lease expires, is all that keeps it from acting on stale state.
+   * The shard coordinator takes no lease of its own. Only its gated mailbox keeps it from acting on
+   * stale state: that mailbox pauses when the node's lease expires.
    */
   @Test
   void the_shard_coordinator_has_a_gated_mailbox() {

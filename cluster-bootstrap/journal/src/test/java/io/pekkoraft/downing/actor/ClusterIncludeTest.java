@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code pekko-raft-cluster.conf} together with other settings. */
+/**
+ * Tests how the included file {@code pekko-raft-cluster.conf} combines with an application's other
+ * settings.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ClusterIncludeTest {
@@ -89,7 +92,8 @@ class ClusterIncludeTest {
 
   @ParameterizedTest
   @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
-  void a_member_of_0_3_0_is_assumed_to_have_the_same_configuration(String setting, long seconds) {
+  void stop_after_of_an_older_member_is_derived_from_this_nodes_configuration(
+      String setting, long seconds) {
     DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
     assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);
   }

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** Downing with Pekko's own Cluster, Sharding and singleton. No test may see an actor run twice. */
+/**
+ * Tests the downing provider with Pekko's own Cluster, Sharding and singleton. In every test, an
+ * entity or singleton must never run on two nodes at once.
+ */
 @Tag("downing")
 class DowningIT {
   private static final String SHARDING_PHASE =
@@ -106,14 +109,15 @@ class DowningIT {
   }
 
   /**
-   * Pekko's manager releases its lease when a handover begins, while the singleton still runs. A
-   * singleton configured without the lease must keep running, because its manager would not restart
-   * it.
+   * {@code Gate.stopWork} stops the actors that depend on the node's lease. This must include a
+   * singleton in a handover, although Pekko's singleton manager releases its lease as soon as the
+   * handover begins. A singleton that is configured without a lease must keep running, because its
+   * manager would not restart it.
    */
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void stopping_work_stops_a_singleton_in_a_handover_but_not_one_that_uses_no_lease() {
+  void the_gate_stops_a_singleton_in_a_handover_but_not_one_that_uses_no_lease() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0));
       ActorSystem<?> system = nodes.get(0);
@@ -315,8 +319,9 @@ class DowningIT {
   }
 
   /**
-   * Without direct connections, an early quarantine would keep the node from learning of its
-   * expulsion. Pekko quarantines the node at its removal. If the node has not been told by then, it
+   * Without pekko-raft's direct connections, all messages go through Pekko's remoting, so an early
+   * quarantine would keep the node from learning of its expulsion. Pekko quarantines the node
+   * anyway when it removes the node. If the node has not learned of its expulsion by then, it
    * terminates by itself.
    */
   @Test
@@ -351,7 +356,8 @@ class DowningIT {
   @Tag("extended")
   void the_work_of_a_manually_downed_node_moves_only_after_its_lease_expires() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // The direct connections are not cut, so the node goes on renewing its lease.
+      // The test cuts only Pekko's remoting, so the node goes on renewing its lease over
+      // pekko-raft's direct connections.
       nodes.startAll(3, INCLUDE + "pekko-raft { lane.enabled = on, downing.heal-within = 1h }");
       nodes.untilIs(State.RUNNING, 0, 1, 2);
       nodes.link(false, 0, 1, 2);
@@ -383,7 +389,7 @@ class DowningIT {
           .isFalse();
       nodes.untilEnded(3);
       nodes.until(
-          "the served Cluster has announced it",
+          "the first Cluster has expelled the node of the second",
           () ->
               IntStream.range(0, 3)
                   .anyMatch(node -> nodes.status(node).expulsions(Cause.FOREIGN) == 1));
@@ -392,7 +398,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void a_member_without_downing_does_not_stay_the_leader() {
+  void a_member_that_does_not_run_our_downing_hands_over_the_leadership() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.start(0, 0, INCLUDE);
       nodes.start(1, 0, INCLUDE);
@@ -442,11 +448,11 @@ class DowningIT {
     }
   }
 
-  /** The steps are those of {@code docs/cluster.md}. */
+  /** Follows the migration steps in {@code docs/cluster.md}. */
   @Test
   @Tag("extended")
   void a_running_cluster_switches_from_the_split_brain_resolver() {
-    // Restarts have to be further apart than down-removal-margin, so shorten it from 20 s.
+    // Restarts have to be further apart than down-removal-margin, so shorten that margin from 20 s.
     String resolver =
         "pekko.cluster.downing-provider-class ="
             + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n"

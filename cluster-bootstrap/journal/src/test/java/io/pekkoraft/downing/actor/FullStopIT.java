@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pekko's singleton when several nodes of the Cluster shut down at once. */
+/** Tests Pekko's singleton when several nodes of the Cluster shut down at once. */
 @Tag("slow")
 @Tag("downing")
 @Tag("pekko-internals")
@@ -40,7 +40,7 @@ class FullStopIT {
 
   @TempDir Path temp;
 
-  /** Writes each command, and makes a last write some seconds after its stop message. */
+  /** Persists each command, and persists one last event three seconds after its stop message. */
   private final class Writer extends EventSourcedBehavior<String, String, String> {
     private final TimerScheduler<String> timers;
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An erasure stops the sharded entities, also in a Cluster without our downing. */
+/**
+ * Erasing a persistence id stops its sharded entity, even in a Cluster that does not use
+ * pekko-raft's downing.
+ */
 @Tag("extended")
 @Tag("pekko-internals")
 class ShardedErasureIT {
@@ -33,7 +36,8 @@ class ShardedErasureIT {
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 
   @Test
-  void only_the_erased_entity_stops_and_only_a_silent_node_is_in_the_way(@TempDir Path temp) {
+  void only_the_erased_entity_stops_and_a_silent_node_leaves_the_erasure_unfinished(
+      @TempDir Path temp) {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, "include classpath(\"pekko-raft-journal.conf\")\n" + nodes.members(0));
       nodes.start(3, 0, ""); // This node does not use the journal.

@@ -45,7 +45,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tests share one group, and each has clients and ids of its own. */
+/**
+ * Tests {@link BatchingJournalClient}. A burst is a series of requests that the caller makes back
+ * to back, and that the client may send as one command. The tests share one group, but each uses
+ * its own clients and persistence ids.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -141,7 +145,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_burst_does_not_overflow_the_write_queue_while_the_group_keeps_up() {
+  void a_burst_does_not_overflow_the_write_queue_if_the_group_commits_fast_enough() {
     var settings = new JournalClientSettings(TIMEOUT, 1 << 20, 1 << 20, 2, true);
     Caller caller = group.new Caller(group.leader(), settings);
     for (int n = 0; n < 5; n++) {
@@ -318,7 +322,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void pending_snapshots_count_fully_towards_the_limit_and_block_no_write() {
+  void pending_snapshots_count_fully_towards_the_queue_limit_but_block_no_write() {
     int limit = 10 * COMMAND_BYTES;
     Caller caller =
         group.new Caller("a", new JournalClientSettings(TIMEOUT, COMMAND_BYTES, limit, 2, true));
@@ -407,7 +411,7 @@ class BatchingJournalClientTest {
       assertThat(caller.traffic.reads - readsBefore).isLessThanOrEqualTo(3);
 
       writer.call(c -> write(c, "news|" + process, 1));
-      cluster.await("the news", Duration.ofMillis(150), news);
+      cluster.await("the queries wake", Duration.ofMillis(150), news);
       JournalPage<StampedId> next =
           caller.call(c -> c.persistenceIds(page.last(), MAX_VALUE, 9, c.seenSoFar()));
       assertThat(next.items())
@@ -440,7 +444,8 @@ class BatchingJournalClientTest {
     group.await(news);
     assertThat(waiting.call(c -> c.persistenceIds(0, 0, 1, c.seenSoFar())).epoch())
         .isNotEqualTo(page.epoch());
-    // The entity may have loaded a snapshot of the earlier epoch, so it has to begin again.
+    // The entity may have loaded a snapshot of the earlier epoch, so it has to restart its
+    // recovery.
     assertThat(group.failureOf(recovering.start(c -> c.open("other"))).reason())
         .isEqualTo(Reason.EPOCH_CHANGED);
     assertThat(recovering.<Long>call(c -> c.open("other"))).isZero();

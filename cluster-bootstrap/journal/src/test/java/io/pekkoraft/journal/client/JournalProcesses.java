@@ -36,7 +36,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A journal's group on a, b and c, and a process d without a member, on virtual time. */
+/** Runs four processes on virtual time: a, b and c form a journal's group, and d has no member. */
 final class JournalProcesses {
   static final List<String> MEMBERS = List.of("a", "b", "c");
   static final Duration PATIENCE = Duration.ofSeconds(60);

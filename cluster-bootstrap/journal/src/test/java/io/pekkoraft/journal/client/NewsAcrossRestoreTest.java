@@ -68,7 +68,7 @@ class NewsAcrossRestoreTest {
   }
 
   @Test
-  void each_write_is_reported_while_the_leaders_restart() {
+  void each_write_wakes_its_query_although_the_leader_restarts_during_the_write() {
     List<CompletableFuture<Void>> waits = new ArrayList<>();
     JournalPage<?> page = read();
     for (int i = 0; i < 4; i++) {
@@ -83,7 +83,7 @@ class NewsAcrossRestoreTest {
       group.cluster.start(leader);
       group.cluster.await("the write", JournalProcesses.PATIENCE, written::isDone);
       written.join();
-      group.cluster.await("the news", JournalProcesses.PATIENCE, waits.get(i)::isDone);
+      group.cluster.await("the query wakes", JournalProcesses.PATIENCE, waits.get(i)::isDone);
     }
   }
 }

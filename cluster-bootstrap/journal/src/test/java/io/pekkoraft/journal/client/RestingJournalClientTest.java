@@ -60,7 +60,7 @@ class RestingJournalClientTest {
       cluster.elapse(Duration.ofSeconds(secondsLater));
       Duration begin = cluster.now();
 
-      if (fault.equals("restored")) { // as an entity does when it recovers
+      if (fault.equals("restored")) { // read first, as an entity does when it recovers
         caller.call(client -> client.eventsOf("after", 0, 1, 1, ReadConsistency.linearizable()));
       }
       write(caller, "after");

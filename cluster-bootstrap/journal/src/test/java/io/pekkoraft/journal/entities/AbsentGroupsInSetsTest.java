@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how backup sets treat a group that is stopped, lost or deleted. */
+/**
+ * Tests how a {@link BackupSet}, which holds a backup of every group, treats a group that is
+ * stopped, lost or deleted.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class AbsentGroupsInSetsTest {
@@ -142,7 +145,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_missing_group_fails_the_set_if_it_was_recreated_after_its_deletion() {
+  void a_set_fails_if_a_group_that_was_deleted_and_created_again_is_unreachable() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

@@ -60,7 +60,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup set is a consistent cut: it holds all partitions of the journal as of one moment. */
+/**
+ * A backup set is a consistent cut: it holds all partitions of the journal as of one moment. The
+ * node that coordinates the backup is called the driver. It briefly pauses the writes of all
+ * partitions, and this pause is called the hold.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class BackupCutTest {
@@ -306,7 +310,7 @@ class BackupCutTest {
               .beginSet("b", "a", backups, Tolerance.NONE, new BackupProgress());
       CompletableFuture<Outcome> write;
       do {
-        assertThat(written).as("the set, before any write was held").isNotDone();
+        assertThat(written).as("the set must not be finished before a write is paused").isNotDone();
         write =
             cluster
                 .on("a", system -> member(system, GROUPS.get(0)).propose(emptyBatch(), LIMIT))
@@ -344,7 +348,7 @@ class BackupCutTest {
   }
 
   @Test
-  void writes_pause_for_only_a_few_round_trips_even_if_followers_are_the_backup_sources() {
+  void writes_pause_for_only_a_few_round_trips_even_if_the_backups_are_taken_from_followers() {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -374,7 +378,8 @@ class BackupCutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_set_does_not_wait_for_an_earlier_source_that_is_removed_or_cut_off(boolean isRemoved) {
+  void a_set_does_not_wait_for_the_member_that_took_the_last_backup_if_it_is_removed_or_cut_off(
+      boolean isRemoved) {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

@@ -62,7 +62,7 @@ final class BackupTestSupport {
     }
   }
 
-  /** Delays the backup driver's requests and their replies. */
+  /** Delays the requests of the node that coordinates a backup set, and the replies to them. */
   static void delayDriver(ApplicationCluster cluster, Duration delay)
       throws ClassNotFoundException {
     cluster.delay(Class.forName("io.pekkoraft.cluster.remote.AdminMessage"), delay);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Node d has no member, and the first member of its list is a witness. */
+/** Node d has no member, and the first member that its configuration lists is a witness. */
 @Tag("slow")
 class ClientBesideWitnessTest {
   private static final String MEMBERS =

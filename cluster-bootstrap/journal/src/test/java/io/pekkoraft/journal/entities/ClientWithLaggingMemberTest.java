@@ -85,7 +85,7 @@ class ClientWithLaggingMemberTest {
   }
 
   @Test
-  void a_live_query_has_each_event_within_a_second() {
+  void a_live_query_receives_each_event_within_a_second() {
     Diary writer = entities.diary(entities.leader(), "1");
     AtomicInteger seen = new AtomicInteger();
     followTag(seen);
@@ -98,7 +98,7 @@ class ClientWithLaggingMemberTest {
       cluster.await("the event", LIMIT, () -> seen.get() >= count);
       millis.add(cluster.now().minus(written).toMillis());
     }
-    assertThat(Collections.max(millis)).as("the longest of %s", millis).isLessThan(1000);
+    assertThat(Collections.max(millis)).as("the longest of the delays %s", millis).isLessThan(1000);
   }
 
   private void followTag(AtomicInteger seen) {
@@ -125,7 +125,7 @@ class ClientWithLaggingMemberTest {
     cluster.elapse(Duration.ofSeconds(5));
   }
 
-  /** Returns how many of the recoveries on the client fail. */
+  /** Recovers these entities on the client, and returns the number of recoveries that fail. */
   private long recover(List<String> ids) {
     List<Diary> diaries = ids.stream().map(id -> entities.diary(CLIENT, id)).toList();
     List<CompletableFuture<String>> texts = diaries.stream().map(Diary::read).toList();

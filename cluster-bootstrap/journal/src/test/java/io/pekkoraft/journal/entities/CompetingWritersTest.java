@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every process keeps writing to the same two ids, under random faults. */
+/**
+ * Every process keeps writing to the same two entities, a diary and a note, under random faults.
+ */
 @Tag("sweep")
 class CompetingWritersTest {
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -48,7 +50,7 @@ class CompetingWritersTest {
     assertThat(last.split(";", -1)).doesNotHaveDuplicates();
   }
 
-  /** Starts its entities again when they have failed. */
+  /** Writes to both entities from one process, and restarts an entity that has failed. */
   private final class Writer {
     private final ActorSystem<?> system;
     private Diary diary;

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An application copies the journal's section, as it would to get a second JDBC journal. */
+/**
+ * An application copies the config section {@code pekko-raft.journal} to get a second journal, as
+ * is usual with Pekko's JDBC plug-in.
+ */
 @Tag("slow")
 class CopiedSectionTest {
   private static final String JOURNAL = "pekko.persistence.journal.plugin = tenant.events";

@@ -16,13 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store shares table files with the snapshot it was restored from, so damage affects both. */
+/**
+ * A store shares RocksDB table files with the snapshot from which it was restored, so a damaged
+ * file affects both.
+ */
 @Tag("slow")
 class DamagedSharedTableTest {
 
   @Test
-  void a_member_fetches_the_history_again_after_the_store_was_set_aside(@TempDir Path directory)
-      throws Exception {
+  void a_member_fetches_the_history_again_after_its_damaged_store_was_moved_away(
+      @TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       ActorSystem<?> b = systems.start("b", PATIENT);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store of a simulated member fails its checksum. */
+/** Tests a simulated member whose store is damaged, so that its checksum does not match. */
 @Tag("slow")
 class DamagedStoreTest {
   private static final String FOR_AN_HOUR =
@@ -78,7 +78,8 @@ class DamagedStoreTest {
   }
 
   @Test
-  void the_store_is_replaced_three_times_and_then_needs_an_operator() throws IOException {
+  void a_damaged_store_is_replaced_three_times_and_then_the_member_waits_for_an_operator()
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       for (int round = 1; round <= 3; round++) {
         entities.await(entities.diary("c", "1").append("x"));
@@ -107,7 +108,7 @@ class DamagedStoreTest {
   private static void restartDamaged(SimulatedEntities entities, String name) throws IOException {
     ApplicationCluster cluster = entities.cluster();
     entities.commit(name);
-    cluster.elapse(Duration.ofSeconds(1)); // until the log records the store's commit
+    cluster.elapse(Duration.ofSeconds(1)); // lets the log record the store's commit
     String store = store(entities, name);
     cluster.crash(name);
     cluster.machine(name).disk().spoil(store, "state", bytes -> bytes[bytes.length / 2] ^= 1);

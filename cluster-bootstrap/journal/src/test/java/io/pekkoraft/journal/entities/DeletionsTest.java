@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A classic entity that deletes its history, while another instance takes its place. */
+/**
+ * Tests large deletions of events, and deletions by an instance that another has replaced. A large
+ * deletion hides the events at once, and removes their keys from the store in the background.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class DeletionsTest {
@@ -98,7 +101,7 @@ class DeletionsTest {
 
   @Test
   void a_purge_waits_until_the_keys_of_a_large_deletion_are_removed() {
-    ClassicEntity entity = withLongHistory(12); // so that the removal outlasts the rest of a purge
+    ClassicEntity entity = withLongHistory(12); // so the removal is the purge's slowest step
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
     assertThat(isRemoving()).isTrue();
@@ -138,7 +141,7 @@ class DeletionsTest {
   }
 
   @Test
-  void a_fenced_instance_cannot_delete_or_replace_the_snapshot_of_the_owner() {
+  void a_fenced_instance_cannot_delete_or_replace_the_snapshot_of_its_successor() {
     ClassicEntity old = recover(leader, "recovered");
     old.run(actor -> actor.write("one"));
     old.expect(cluster, "stored 1");

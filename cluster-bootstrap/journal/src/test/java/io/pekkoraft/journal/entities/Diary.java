@@ -37,7 +37,10 @@ final class Diary {
     entity = system.systemActorOf(behavior, SimulatedEntities.newName(system), Props.empty());
   }
 
-  /** Persists the events atomically. Completes with the state, or never if the entity stops. */
+  /**
+   * Persists the events atomically. The result completes with the new state. If the entity stops,
+   * it never completes.
+   */
   CompletableFuture<String> append(String... events) {
     CompletableFuture<String> text = new CompletableFuture<>();
     entity.tell(new Append(List.of(events), text));
@@ -119,7 +122,7 @@ final class Diary {
     public SignalHandler<String> signalHandler() {
       return newSignalHandlerBuilder()
           .onSignal(PostStop.class, (text, signal) -> stopped.complete(true))
-          .onSignal(RecoveryFailed.class, (text, signal) -> stopped.complete(true)) // no PostStop
+          .onSignal(RecoveryFailed.class, (text, signal) -> stopped.complete(true))
           .onSignal(
               DeleteEventsCompleted.class,
               (text, signal) -> deletedTo.complete(signal.getToSequenceNr()))

@@ -113,7 +113,8 @@ class EntitiesOnRocksDbTest {
       assertEntities(systems.start("b", PATIENT), "stored");
       systems.kill("b");
 
-      // With an older copy of its store, the member keeps the tables of the first transfer.
+      // The member later restarts on an older copy of its store. It must then reuse the table files
+      // that it got in the first snapshot transfer.
       Path older = directory.resolve("older");
       Path table = copyAndLinkOldestTable(store, older);
       commitBetweenWrites(systems.start("b", PATIENT), "second");
@@ -146,7 +147,10 @@ class EntitiesOnRocksDbTest {
     }
   }
 
-  /** Writes enough for a transfer of several parts. */
+  /**
+   * Writes so much that a snapshot transfer needs several parts. Then commits the store, and writes
+   * one more event.
+   */
   private static void commitBetweenWrites(ActorSystem<?> system, String id) throws Exception {
     Diary diary = new Diary(ready(system), id);
     SplittableRandom random = new SplittableRandom(1);
@@ -159,7 +163,7 @@ class EntitiesOnRocksDbTest {
     await(diary.append("logged"));
   }
 
-  /** Copies a store, and returns a link to the oldest table of the copy. */
+  /** Copies a store, and returns a hard link to the oldest table file in the copy. */
   private static Path copyAndLinkOldestTable(Path store, Path copy) throws IOException {
     List<Path> tables = new ArrayList<>();
     try (Stream<Path> all = Files.walk(store)) {
@@ -202,10 +206,10 @@ class EntitiesOnRocksDbTest {
 
       Note note = new Note(leader, "1");
       await(note.append(text));
-      readFromOwnMember(leader); // it may be a follower now, and must apply the write first
+      readFromOwnMember(leader); // the member may be a follower now, and must apply the write first
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
-      assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the stored revision
+      assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the damaged table
       assertThat(await(new Note(leader, "1").read())).isEqualTo(text + "!");
       readFromOwnMember(leader);
       assertThat(store.resolve("damaged-2-format")).exists();
@@ -230,7 +234,8 @@ class EntitiesOnRocksDbTest {
       new Random(1).nextBytes(noise);
       String text = HexFormat.of().formatHex(noise);
       for (String id : List.of("a", "b", "c", "newest")) {
-        // Parts 0 and 2 are padding, so that lookups of other ids avoid the middle block.
+        // Each table file gets three diaries, and the middle one is damaged below. The outer two
+        // are padding, so that lookups of other ids do not read the damaged block.
         for (String part : List.of("0", "1", "2")) {
           await(new Diary(ready(nodes.get(0)), id + part).append(text));
         }
@@ -271,7 +276,7 @@ class EntitiesOnRocksDbTest {
     }
   }
 
-  /** Flips a bit in the middle of each file of the last commit that has the suffix. */
+  /** In the store's last commit, flips a bit in the middle of each file with the given suffix. */
   private static void damage(Path store, String suffix) throws Exception {
     try (var commits = Files.newDirectoryStream(store, "commit-*");
         var files = Files.newDirectoryStream(commits.iterator().next(), "*" + suffix)) {

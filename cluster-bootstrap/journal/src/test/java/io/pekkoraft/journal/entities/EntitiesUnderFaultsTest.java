@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Event-sourced entities and entities with durable state, on three simulated members. */
+/** Tests event-sourced and durable-state entities on three simulated members, under faults. */
 @Tag("slow")
 class EntitiesUnderFaultsTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
@@ -141,7 +141,7 @@ class EntitiesUnderFaultsTest {
     entities.await(diary.append("one"));
     cluster.elapse(Duration.ofSeconds(1));
     entities.commit(outdated);
-    cluster.elapse(Duration.ofSeconds(1)); // until the log records the store's commit
+    cluster.elapse(Duration.ofSeconds(1)); // lets the log record the store's commit
     Disk disk = cluster.machine(outdated).disk();
     cluster.crash(outdated);
     Disk.Copy earlier = disk.copy();

@@ -138,8 +138,8 @@ class ErasureTest {
   @Tag("sweep")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void under_random_faults_a_complete_erasure_leaves_no_byte_and_harms_no_other_entity(long seed)
-      throws IOException {
+  void under_random_faults_a_complete_erasure_removes_all_its_data_and_harms_no_other_entity(
+      long seed) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.seed(seed))) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append(SECRET));
@@ -277,7 +277,8 @@ class ErasureTest {
   }
 
   @Test
-  void a_witness_that_stood_in_for_a_member_keeps_no_data_and_can_erase() throws IOException {
+  void an_erasure_started_on_a_witness_also_removes_data_written_while_a_full_member_was_down()
+      throws IOException {
     String members =
         """
         pekko-raft.node.members = [

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Node c lacks the serializer for strings, which are the entities' events and states. */
+/** The entities' events and states are strings, and node c has a broken serializer for strings. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FailingSerializerTest {
@@ -36,7 +36,7 @@ class FailingSerializerTest {
       SimulatedEntities.start(KIT.config("c", WITHOUT_SERIALIZER));
   private final ApplicationCluster cluster = entities.cluster();
 
-  /** Takes the place of Pekko's serializer, under another identifier. */
+  /** Replaces Pekko's serializer for strings. It has a different identifier, and always throws. */
   public static final class Broken extends JSerializer {
     @Override
     public int identifier() {
@@ -122,7 +122,7 @@ class FailingSerializerTest {
         : entities.diary(node, id).append("x");
   }
 
-  /** Asks a node as {@code raft health} does. */
+  /** Returns the problem that a node reports to {@code raft health}, or an empty string. */
   private String obstacle(String node) {
     String address = cluster.system(node).address().toString();
     RemoteAnswer answer =

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The health of a node follows the success of its requests, while its member looks healthy. */
+/**
+ * A node's health shows whether its journal requests succeed, even if its Raft member looks
+ * healthy. After a failed request, the node probes the journal with trial requests.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FailingWorkTest {
@@ -76,7 +79,7 @@ class FailingWorkTest {
   }
 
   @Test
-  void a_node_whose_entities_cannot_recover_is_unready_and_returns_without_traffic() {
+  void a_node_is_unready_while_its_entities_cannot_recover_and_needs_no_traffic_to_become_ready() {
     hangReads();
     failAt("a");
     cluster.elapse(Duration.ofSeconds(4));
@@ -159,7 +162,7 @@ class FailingWorkTest {
   }
 
   @Test
-  void a_read_that_an_import_has_refused_does_not_keep_the_import_from_resuming() {
+  void an_import_can_resume_after_its_lock_has_refused_a_read() {
     JournalClient client = client("a");
     var lock = new MigrationOperation.ChangeLock(0, MigrationLock.Mode.IMPORT, "source");
     entities.await(cluster.on("a", system -> client.migrate(lock)));

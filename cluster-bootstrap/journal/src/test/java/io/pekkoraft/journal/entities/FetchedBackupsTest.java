@@ -70,7 +70,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_backup_gauges_keep_counting_across_restarts() {
+  void the_backup_gauges_are_not_reset_by_a_restart() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -129,7 +129,7 @@ class FetchedBackupsTest {
       ApplicationCluster cluster = entities.cluster();
       cluster.names().forEach(entities::awaitReady);
       cluster.crash("c");
-      cluster.elapse(A_WHILE); // The others take over all groups.
+      cluster.elapse(A_WHILE); // Meanwhile the other nodes take over the leadership.
       cluster.start("c");
       entities.awaitReady("c");
       cluster.machine("c").disk().setUsable(0);
@@ -140,7 +140,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void failed_and_incomplete_sets_do_not_count() {
+  void failed_and_incomplete_sets_do_not_count_as_fetched() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower confirms the events of its entities before the leader knows of their commit. */
+/**
+ * A follower confirms its entities' events before the leader knows that they are committed. It can
+ * do so because its own copy and the leader's copy form a majority.
+ */
 @Tag("slow")
 class FollowerCommitTest {
   private final SimulatedEntities entities = SimulatedEntities.start(SimulatedEntities.KIT);
@@ -53,7 +56,8 @@ class FollowerCommitTest {
   }
 
   @Test
-  void queries_recoveries_and_backups_on_other_nodes_have_the_event(@TempDir Path directory) {
+  void queries_recoveries_and_backups_on_other_nodes_include_an_event_that_a_follower_confirmed(
+      @TempDir Path directory) {
     long index = writeUnknownToLeader();
     CompletionStage<Long> backup =
         cluster.on(
@@ -84,7 +88,10 @@ class FollowerCommitTest {
     assertThat(entities.await(entities.diary(third, "1").read())).isEqualTo("one two");
   }
 
-  /** Confirms a second event while the leader gets no acknowledgement, and returns its index. */
+  /**
+   * Writes two events on the follower, and returns the index of the second. The follower confirms
+   * that event, but the leader gets no acknowledgement of it.
+   */
   private long writeUnknownToLeader() {
     Diary diary = entities.diary(follower, "1");
     entities.await(diary.append("one"));

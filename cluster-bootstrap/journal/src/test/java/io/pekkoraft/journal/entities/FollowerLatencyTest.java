@@ -12,7 +12,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A follower of a quiet journal must not have to wait for a heartbeat to learn of a commit. */
+/**
+ * Even if the journal has few writes, a follower learns of a commit without waiting for the next
+ * heartbeat.
+ */
 @Tag("slow")
 class FollowerLatencyTest {
   private final SimulatedEntities entities =
@@ -28,7 +31,7 @@ class FollowerLatencyTest {
   }
 
   @Test
-  void a_live_query_at_a_follower_has_each_event_within_50_ms() {
+  void a_live_query_at_a_follower_receives_each_event_within_50_ms() {
     entities.awaitReady(follower);
     List<Object> seen = new ArrayList<>();
     var unused =

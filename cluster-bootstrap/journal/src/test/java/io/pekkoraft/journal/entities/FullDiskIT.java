@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A journal of one member, with RocksDB on a small file system that gets full. It needs root:
- * {@code mvn -pl cluster-bootstrap -am verify -Dtest=None -Dit.test=FullDiskIT}.
+ * Tests a one-member journal whose RocksDB store is on a small file system that fills up. The test
+ * mounts that file system, so run it as root: {@code mvn -pl cluster-bootstrap -am verify
+ * -Dtest=None -Dit.test=FullDiskIT}.
  */
 @Tag("extended")
 @Tag("machine")
@@ -131,7 +132,7 @@ class FullDiskIT {
         byte[] event = new byte[500_000];
         random.nextBytes(event);
         filler.run(actor -> actor.write(event));
-        Waiting.letPass(Duration.ofMillis(10)); // scales the write rate to the small volume
+        Waiting.letPass(Duration.ofMillis(10)); // slows the writes to suit the small disk
         note = filler.nextNote();
       } while (note.startsWith("stored"));
       assertThat(note).startsWith("failed");

@@ -126,7 +126,10 @@ class FullJournalTest {
     assertThat(client.failures(Reason.FULL)).isZero();
   }
 
-  /** Only a commit frees the files that RocksDB has rewritten. */
+  /**
+   * The files that RocksDB has rewritten keep their disk space until the member commits its store,
+   * which means that it takes a snapshot.
+   */
   @Test
   void an_idle_member_commits_its_store_whenever_its_free_space_has_halved() {
     JournalVersions.awaitSecond(cluster);

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests the startup messages of a node that is moving from JDBC and still has that plug-in. */
+/**
+ * Tests the startup messages of an application that is migrating from the JDBC journal, and still
+ * has the JDBC plug-in on its class path.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class HalfFinishedMoveTest {
@@ -97,7 +100,7 @@ class HalfFinishedMoveTest {
         REDIRECTED + "ticket.class = 2, \"a b\".class = [first], seat.class = \"no/such class\"",
         "pekko-raft.journal.enabled = on, pekko.persistence.journal.plugin = jdbc-journal"
       })
-  void a_finished_move_and_a_deliberate_mix_get_no_warning(String settings) {
+  void a_finished_migration_and_a_deliberate_use_of_both_journals_get_no_warning(String settings) {
     assertThat(warnings(settings)).isEmpty();
   }
 }

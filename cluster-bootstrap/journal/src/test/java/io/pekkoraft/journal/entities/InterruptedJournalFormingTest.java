@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A placement group is formed while some founders have data, or have just lost it. */
+/**
+ * Tests forming the placement group, which assigns the journal's partitions to nodes. Some founders
+ * already have data at that time, or have just lost their disks.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class InterruptedJournalFormingTest {
@@ -63,7 +66,7 @@ class InterruptedJournalFormingTest {
         health.put(id, entities.await(cluster.on(id, system -> PekkoRaft.get(system).health())));
       }
       assertThat(health.values())
-          .as("a second call has formed %s: %s", formedAgain, health)
+          .as("a second call of form() has formed %s, and the health is %s", formedAgain, health)
           .allMatch(RaftHealth::ready);
     }
   }
@@ -98,7 +101,10 @@ class InterruptedJournalFormingTest {
     }
   }
 
-  /** Returns the processes that were not ready soon after their restarts. */
+  /**
+   * Restarts the processes one by one with the given settings. Returns those that were not ready
+   * five seconds after their restart.
+   */
   private static List<String> rollOut(SimulatedEntities entities, String settings) {
     ApplicationCluster cluster = entities.cluster();
     List<String> unready = new ArrayList<>();
@@ -129,7 +135,7 @@ class InterruptedJournalFormingTest {
    * whether it is new or has lost its disk.
    */
   @Test
-  void placement_is_turned_on_together_with_a_longer_member_list() {
+  void placement_can_be_turned_on_together_with_a_longer_member_list() {
     withThreeOfFourListed(
         entities -> {
           assertThat(rollOut(entities, settings("abcd", "3"))).containsExactly("d");
@@ -145,7 +151,7 @@ class InterruptedJournalFormingTest {
   }
 
   @Test
-  void a_journal_is_restored_without_its_placement_group(@TempDir Path backups) {
+  void a_journal_can_be_restored_without_its_placement_group(@TempDir Path backups) {
     try (SimulatedEntities entities =
         SimulatedEntities.start(
             KIT.config("pekko-raft { node.join = true, journal.replicas = 3 }"))) {

@@ -9,7 +9,9 @@ import io.pekkoraft.journal.protocol.JournalOperation;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Acts as a process that recovers an entity, and dies after the first part of a snapshot. */
+/**
+ * Imitates a process that recovers an entity, saves the first part of a snapshot, and then dies.
+ */
 public final class InterruptedSnapshot {
   private InterruptedSnapshot() {}
 

@@ -64,7 +64,10 @@ class JournalFormingTest {
     cluster.names().forEach(cluster::start);
   }
 
-  /** Returns why the first node is not ready. */
+  /**
+   * Asserts that a write does not complete and that no node is ready. Returns the reason that the
+   * first node gives.
+   */
   private static String assertThatNobodyServes(SimulatedEntities entities) {
     CompletableFuture<String> write = entities.diary("a", "diary").append("lost");
     entities.cluster().elapse(Duration.ofSeconds(8));
@@ -137,7 +140,10 @@ class JournalFormingTest {
     }
   }
 
-  /** The coordination group forms by itself, so the processes have data at their second start. */
+  /**
+   * The coordination group forms by itself, so the data directories are not empty when the
+   * processes restart.
+   */
   @Test
   void an_unreadable_backup_prevents_forming_even_on_nodes_that_have_other_groups()
       throws IOException {
@@ -174,7 +180,10 @@ class JournalFormingTest {
     }
   }
 
-  /** The other nodes keep the majority of the partition and of the placement group. */
+  /**
+   * The founders a, b and c lose their disks. The nodes d, e and f still form a majority, both in
+   * the partition and in the placement group.
+   */
   @Test
   void founders_that_lose_their_disks_together_return_to_the_journal() {
     try (PlacedJournal journal = new PlacedJournal(1)) {

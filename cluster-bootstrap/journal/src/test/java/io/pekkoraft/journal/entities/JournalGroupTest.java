@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** How the journal's group starts, and how the rest of the library sees it. */
+/** Tests how the journal's group starts, and how the rest of the library sees it. */
 @Tag("slow")
 class JournalGroupTest {
   private static final String MEMBERS =
@@ -171,7 +171,7 @@ class JournalGroupTest {
   }
 
   @Test
-  void without_the_included_file_there_is_no_group_and_the_extension_says_what_to_do() {
+  void without_including_the_journal_conf_there_is_no_group_and_the_extension_says_what_to_do() {
     try (ApplicationCluster cluster = ApplicationTestKit.of(PekkoRaft::get).processes(1).start()) {
       assertThat(PekkoRaft.get(cluster.system("a")).group("journal")).isEmpty();
       assertThatThrownBy(() -> RaftJournal.get(cluster.system("a")))
@@ -181,7 +181,7 @@ class JournalGroupTest {
   }
 
   @Test
-  void a_node_warns_of_timestamp_offsets_before_any_query() {
+  void a_node_warns_at_startup_that_timestamp_offsets_are_deprecated() {
     var logger = (Logger) LoggerFactory.getLogger(JournalConfiguration.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();

@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A recovery request takes two routes, and the first copy arrives after the entity has moved. */
+/**
+ * An entity's recovery request is delayed, so it is sent again by another route. The delayed copy
+ * arrives only after a newer instance of the entity has recovered on another node.
+ */
 @Tag("slow")
 class LateRecoveryTest {
 
   @Test
-  void a_late_copy_of_a_recovery_fails_the_newer_instance_and_loses_no_event() {
+  void a_late_copy_of_a_recovery_request_fences_the_newer_instance_but_loses_no_event() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       String leader = entities.leader();
@@ -26,7 +29,8 @@ class LateRecoveryTest {
       cluster.names().forEach(entities::awaitReady);
       entities.await(entities.diary(leader, "1").append("one"));
 
-      // The link to the leader stalls just as the recovery is sent, and later delivers everything.
+      // The link to the leader stalls just as the recovery request is sent, and later delivers
+      // everything.
       boolean[] isStalled = {false};
       cluster
           .network()

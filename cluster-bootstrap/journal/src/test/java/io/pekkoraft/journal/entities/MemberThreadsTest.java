@@ -191,7 +191,8 @@ class MemberThreadsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"plain", "own-mailbox", "own-executor"})
-  void the_code_around_an_entity_runs_on_no_thread_of_a_member(String dispatcher) {
+  void an_entitys_handlers_adapters_mailbox_and_executor_never_run_on_a_members_thread(
+      String dispatcher) {
     ClassicEntity entity = entity(props -> props.withDispatcher(dispatcher));
     for (int round = 0; round < ROUNDS; round++) {
       var stored = new CompletableFuture<>();
@@ -210,12 +211,12 @@ class MemberThreadsTest {
 
   @Test
   @SuppressWarnings("unchecked") // A class literal has no type argument.
-  void the_callbacks_of_durable_state_run_on_no_thread_of_a_member() {
+  void the_callbacks_of_durable_state_never_run_on_a_members_thread() {
     DurableStateUpdateStore<Object> store =
         DurableStateStoreRegistry.get(kit.system())
             .getDurableStateStoreFor(DurableStateUpdateStore.class, "pekko-raft.journal.state");
     for (int round = 0; round < ROUNDS; round++) {
-      // Only the first write of the revision succeeds.
+      // Each round writes revision 1, so only the first round succeeds. The others test a failure.
       var ended =
           store.upsertObject("s", 1, new Event(), "").whenComplete((done, e) -> noteThread());
       Systems.await("the write", ended.toCompletableFuture()::isDone);
@@ -223,9 +224,12 @@ class MemberThreadsTest {
     assertNoThreadOfMember();
   }
 
-  /** Queries and imports continue on such results, and call the application. */
+  /**
+   * Queries and imports attach callbacks to the results of such changes, and those callbacks run
+   * the application's code.
+   */
   @Test
-  void the_client_completes_other_changes_than_events_on_no_thread_of_a_member() {
+  void changes_other_than_events_never_complete_on_a_members_thread() {
     JournalClient client = JournalGroup.of(kit.system()).clients().of("other");
     for (int round = 0; round < ROUNDS; round++) {
       var ended = client.advanceClockPast(round).whenComplete((done, e) -> noteThread());
@@ -234,9 +238,11 @@ class MemberThreadsTest {
     assertNoThreadOfMember();
   }
 
-  /** The entity sends its second request while the member still replies to the first. */
+  /**
+   * The entity sends its second request while the member is still sending the replies to the first.
+   */
   @Test
-  void the_reply_to_a_deferred_handler_does_not_overtake_those_to_earlier_events() {
+  void a_deferred_handler_runs_after_the_handlers_of_earlier_events() {
     ClassicEntity entity = entity(UnaryOperator.identity());
     List<Object> events = Collections.nCopies(2_000, "event");
     for (int round = 0; round < ROUNDS; round++) {

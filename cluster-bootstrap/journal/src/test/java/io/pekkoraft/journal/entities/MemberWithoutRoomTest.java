@@ -142,7 +142,7 @@ class MemberWithoutRoomTest {
   }
 
   @Test
-  void a_store_that_could_not_be_created_is_created_later() {
+  void a_store_that_could_not_be_created_on_a_full_disk_is_created_when_there_is_room() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("d");

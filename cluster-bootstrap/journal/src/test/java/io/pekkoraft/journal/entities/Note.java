@@ -12,9 +12,12 @@ import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.persistence.typed.state.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
-/** A running entity with durable state, which is a text. */
+/** A running durable-state entity whose state is a string. */
 final class Note {
-  /** Null deletes the state, and an empty text only reads it. */
+  /**
+   * Appends {@code more} to the state. If {@code more} is empty, the command only reads the state.
+   * If it is null, the command deletes the state.
+   */
   private record Append(@Nullable String more, CompletableFuture<String> text) {}
 
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -24,7 +27,10 @@ final class Note {
     entity = system.systemActorOf(new Entity(id), SimulatedEntities.newName(system), Props.empty());
   }
 
-  /** Completes with the state, or never if the entity stops. */
+  /**
+   * Appends to the state. The result completes with the new state. If the entity stops, it never
+   * completes.
+   */
   CompletableFuture<String> append(String more) {
     CompletableFuture<String> text = new CompletableFuture<>();
     entity.tell(new Append(more, text));
@@ -65,7 +71,10 @@ final class Note {
       };
     }
 
-    /** Only the Scala API offers this effect, whose class implements both APIs. */
+    /**
+     * Only Pekko's Scala API offers the delete effect. The cast is safe, because the effect's class
+     * also implements the Java API.
+     */
     @SuppressWarnings("unchecked")
     private static Effect<String> deletion() {
       return (Effect<String>)

@@ -25,7 +25,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the backup and recovery tools on simulated disks, by copying them to a real directory. */
+/**
+ * Runs the backup and recovery tools on simulated disks, by copying the disks to a real directory.
+ */
 record OfflineTools(ApplicationCluster cluster, Path work) {
   private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
@@ -72,7 +74,7 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
     restore(id, backups, Files.createTempDirectory(work, id).resolve("data"), groups);
   }
 
-  /** Replaces some groups on the disk of a stopped process. */
+  /** Restores the given groups on the disk of a stopped process, and keeps its other groups. */
   void restoreBeside(String id, Path backups, String... groups) throws IOException {
     restore(id, backups, export(id), groups);
   }
@@ -98,7 +100,10 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
     install(id, data);
   }
 
-  /** Recovers a group on the first of the stopped {@code survivors}, and returns the plan. */
+  /**
+   * Recovers a group from the stopped processes in {@code survivors}, which has one letter for
+   * each. The first of them gets the recovered group. Returns the description of the recovery plan.
+   */
   List<String> recover(String survivors, String group, boolean empties) throws IOException {
     List<Path> directories = new ArrayList<>();
     for (String id : each(survivors)) {

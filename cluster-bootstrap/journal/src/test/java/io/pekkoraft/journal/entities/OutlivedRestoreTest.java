@@ -86,7 +86,7 @@ class OutlivedRestoreTest {
   }
 
   @Test
-  void the_sharded_entities_that_use_the_journal_are_stopped() {
+  void a_restore_stops_the_sharded_entities_that_use_the_journal() {
     try (SimulatedEntities entities = SimulatedEntities.start(WITH_CLIENT)) {
       Backup empty = entities.backUp("a", files);
       entities.await(entities.note("b", "1").append("lost"));
@@ -103,7 +103,8 @@ class OutlivedRestoreTest {
                             return Behaviors.same();
                           })
                       .build());
-      // The simulation has no Pekko Cluster, so these actors only have the paths of entities.
+      // The simulation has no Pekko Cluster, so plain actors at the same paths stand in for sharded
+      // entities.
       Behavior<Void> sharding =
           parentOf(parentOf(parentOf(entity, "1"), "shard"), "Note", "Diary", "Cache");
       entities

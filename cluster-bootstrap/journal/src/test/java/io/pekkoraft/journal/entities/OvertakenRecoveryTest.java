@@ -72,7 +72,8 @@ class OvertakenRecoveryTest {
   }
 
   /**
-   * Starts a new instance, and isolates it after it loads the snapshot but before it owns the id.
+   * Starts a new instance, and isolates its node in the middle of the recovery. The instance has
+   * loaded the snapshot, but has not yet fenced the earlier instance.
    */
   private ClassicEntity recoverUpToTheSnapshot() {
     writeHistory();

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * A simulated journal with three replicas per partition. Nodes a, b and c are the founders. Nodes
- * d, e and f join when they are started, and node g is a client. The zones are (a, d), (b, e) and
- * (c, f).
+ * d, e and f join when they are started, and node g is a client. There are three zones, with the
+ * nodes (a, d), (b, e) and (c, f). A string of ids such as "abc" names one node with each letter.
  */
 final class PlacedJournal implements AutoCloseable {
   static final String CLIENT = "g";
@@ -36,21 +36,27 @@ final class PlacedJournal implements AutoCloseable {
   }
 
   /**
-   * @param founderSettings further settings of a, b and c
+   * Starts the journal with extra settings for the founders.
+   *
+   * @param founderSettings further settings for a, b and c
    */
   PlacedJournal(int partitions, String founderSettings) {
     this(partitions, founderSettings, "");
   }
 
   /**
-   * @param commonSettings further settings of all processes
+   * Starts the journal with extra settings for the founders and for all processes.
+   *
+   * @param commonSettings further settings for all processes
    */
   PlacedJournal(int partitions, String founderSettings, String commonSettings) {
     this(partitions, founderSettings, commonSettings, cluster -> {});
   }
 
   /**
-   * @param first is called before the journal forms
+   * Starts the journal, and lets the test prepare the cluster.
+   *
+   * @param first code that runs before the journal forms
    */
   PlacedJournal(
       int partitions,
@@ -133,7 +139,10 @@ final class PlacedJournal implements AutoCloseable {
     return now;
   }
 
-  /** Waits until nothing moves, and each running node is ready and has only its own partitions. */
+  /**
+   * Waits until no partition is moving, and each running node is ready and stores exactly the
+   * partitions that are assigned to it.
+   */
   JournalPlacement settle() {
     return await(
         now ->
@@ -168,7 +177,10 @@ final class PlacedJournal implements AutoCloseable {
         .toList();
   }
 
-  /** Commits all stores of these nodes, so that their logs no longer begin at the first entry. */
+  /**
+   * Makes every journal member on these nodes take a snapshot, which commits its store. Their logs
+   * then no longer begin at the first entry.
+   */
   void commit(String ids) {
     for (String id : each(ids)) {
       RaftJournal.get(cluster.system(id))

@@ -35,13 +35,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A wrong or lost placement table never causes a partition to be deleted or formed again. */
+/**
+ * The placement table records which nodes store each partition. A wrong or lost table never causes
+ * a partition to be deleted or formed again.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PlacementAfterLossTest {
   private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
 
-  /** An event whose log entries are damaged before a recovery. */
+  /**
+   * An event that marks log entries: before each recovery, the test damages all entries that
+   * contain it.
+   */
   private static final String DAMAGED = "damaged-event";
 
   @TempDir Path files;
@@ -215,7 +221,7 @@ class PlacementAfterLossTest {
           each("de").stream().map(id -> (LocalMember) journal.member(id, "journal")).toList();
       each("abcf").forEach(journal.cluster::crash);
 
-      journal.cluster.isolate("a"); // otherwise it would refuse to replace the working group
+      journal.cluster.isolate("a"); // otherwise node a would refuse to replace the running group
       recover(journal, "af", files);
       journal.cluster.elapse(Duration.ofSeconds(8));
       journal.cluster.heal();
@@ -248,7 +254,10 @@ class PlacementAfterLossTest {
     }
   }
 
-  /** Expects the current group on node a, and a majority of the old one on the stopped b and c. */
+  /**
+   * Asserts that the new node d never writes to the old group. Before the call, node a must run the
+   * current group, and the stopped nodes b and c must hold a majority of the old group.
+   */
   private static void assertThatOldCopiesServeNoNewNode(PlacedJournal journal) {
     journal.cluster.configure(
         "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");

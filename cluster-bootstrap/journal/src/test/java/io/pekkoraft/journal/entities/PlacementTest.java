@@ -57,7 +57,7 @@ class PlacementTest {
       assertThat(loads).flatMap(SteadyDiaries::problems).isEmpty();
       assertThat(events).isGreaterThan(300);
 
-      journal.restart(CLIENT); // it lists only a, b and c
+      journal.restart(CLIENT); // its configuration lists only a, b and c
       assertThat(journal.append(CLIENT, "1")).containsOnly("1");
       for (String id : each("abc")) {
         assertThat(remove(journal, "d", id).isDone()).isTrue();
@@ -149,7 +149,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_dead_source_is_replaced_and_deletes_its_copy_when_it_returns() {
+  void a_partition_moves_off_a_crashed_node_which_deletes_its_copy_when_it_returns() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("d");
@@ -195,7 +195,7 @@ class PlacementTest {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("de");
-      journal.cluster.machine("d").disk().setUsable(0); // its log still has room
+      journal.cluster.machine("d").disk().setUsable(0); // only its preallocated log has room
       journal.retire("a");
       journal.cluster.elapse(Duration.ofSeconds(5));
       assertThat(members(journal)).isEqualTo("a, b, c, d (learns)");
@@ -274,7 +274,7 @@ class PlacementTest {
   }
 
   @Test
-  void mistakes_are_refused_with_their_reason() {
+  void invalid_requests_and_settings_are_refused_with_a_reason() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.settle();
       assertThatThrownBy(() -> journal.retire("x"))

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The autopilot's settings apply to a whole process, and must not undo the placement. */
+/**
+ * The autopilot replaces or removes members that are down, and its settings apply to all groups of
+ * a process. It must not change the members of a partition, because the placement chooses those.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PlacementWithAutopilotTest {
