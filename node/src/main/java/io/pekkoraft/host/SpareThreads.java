@@ -8,10 +8,11 @@ import org.apache.pekko.dispatch.ExecutorServiceDelegate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds threads to the pool of the state machines while all of its threads are blocked, so that
- * stuck groups do not stop the others. A pool that completes tasks does not grow, so its configured
- * size still limits busy groups. A single-threaded pool never grows, because the application may
- * rely on its state machines not running concurrently.
+ * Adds threads to the pool that runs the state machines while all of the pool's threads are
+ * blocked, so that stuck groups do not stop the others. A pool that still completes tasks does not
+ * grow, so groups that are merely busy stay limited to the configured number of threads. A
+ * single-threaded pool never grows, because the application may rely on its state machines not
+ * running concurrently.
  */
 final class SpareThreads {
   /**

@@ -104,8 +104,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * Runs effects. This never happens on the member's thread, because the application's code may
-   * block.
+   * Runs the pending effects. This task never runs on the member's thread, because the
+   * application's code may block.
    */
   record CarryOut() implements Command {
     @Override
@@ -177,8 +177,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final LongSupplier monotonicNanos;
 
   /**
-   * Completes commits of the store. The snapshot writer cannot do that, because a snapshot may
-   * occupy it for minutes.
+   * Completes the commits of the state machine's own store. The snapshot writer is not used for
+   * that, because it may be busy with a snapshot for minutes.
    */
   private final BackgroundWorker committer;
 
@@ -236,8 +236,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * @param unfinished decremented after each command; at zero, the sender may use the applier
-   *     directly
+   * @param unfinished the number of pending tasks, which this actor decrements after each task.
+   *     While it is zero, the {@link StateMachinePort} may use the applier directly
    */
   static Behavior<Command> create(
       Applier applier,
@@ -309,7 +309,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return this;
   }
 
-  /** Answers pending reads first, so that none sees an older state than an earlier read did. */
+  /**
+   * Answers the pending reads before restoring a snapshot, so that no read sees an older state than
+   * an earlier read did.
+   */
   private Behavior<Command> onRestore(Restore restore) {
     read(Long.MAX_VALUE);
     slowReads.finish();
@@ -374,9 +377,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * Reports to the member, and rethrows only fatal errors for Pekko to handle. Other errors, such
-   * as a failed assertion, must not stop this actor, or the member could lead without applying
-   * entries.
+   * Sends the report to the member. If it reports a fatal error, the error is rethrown for Pekko to
+   * handle. Other errors, such as a failed assertion, must not stop this actor, or the member could
+   * lead without applying entries.
    */
   private void tell(@Nullable NodeCommand report) {
     if (report != null) {

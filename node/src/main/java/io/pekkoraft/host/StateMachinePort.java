@@ -26,8 +26,8 @@ final class StateMachinePort {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachinePort.class);
 
   /**
-   * The expected duration of a direct task. Slower tasks accumulate lateness and faster ones reduce
-   * it, so an occasional pause is tolerated.
+   * The expected duration of a task on the member's thread. A slower task adds its excess time to
+   * {@code lateNanos}, and a faster task reduces that sum, so an occasional pause is tolerated.
    */
   private static final long USUAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -37,7 +37,7 @@ final class StateMachinePort {
   private final Applier applier;
   private final ActorRef<StateMachineActor.Command> actor;
 
-  /** The number of commands pending at the actor, which decrements it. */
+  /** The number of tasks that the actor has not finished yet. The actor decrements this counter. */
   private final AtomicInteger unfinished;
 
   private final ActorRef<NodeCommand> node;
@@ -68,7 +68,10 @@ final class StateMachinePort {
     this.quick = quick;
   }
 
-  /** Enables checks of the state after changes, if the state machine supports them. */
+  /**
+   * Enables the check that a changed state survives a snapshot round trip, if the state machine is
+   * a {@link CheckedState}.
+   */
   StateMachinePort checking(StateMachine stateMachine) {
     if (stateMachine instanceof CheckedState state) {
       checks = new CheckSchedule(state, monotonicNanos);
@@ -119,7 +122,10 @@ final class StateMachinePort {
     asked.add(command);
   }
 
-  /** Dispatches the queued tasks. Call this last, because running them directly takes time. */
+  /**
+   * Dispatches the queued tasks. Call this after the member's other work on a message, because
+   * tasks that run directly take time.
+   */
   void proceed() {
     for (var command = asked.poll(); command != null; command = asked.poll()) {
       if (runsDirectly(command)) {

@@ -3,9 +3,10 @@ package io.pekkoraft.host;
 import java.util.function.IntSupplier;
 
 /**
- * Aligns the rare heartbeats of the sleeping (idle) leaders in a process, by ending long sleeps a
- * little early. The heartbeats then share network frames, and each thread wakes once for many
- * groups.
+ * Aligns the heartbeats of the sleeping leaders in a process. The leader of an idle group sleeps,
+ * which means that it sends heartbeats only rarely. This class ends long sleeps a little early, so
+ * that they end at the same moments. The heartbeats can then share network frames, and each thread
+ * wakes once for many groups.
  *
  * @param members how many members the process has at present
  */

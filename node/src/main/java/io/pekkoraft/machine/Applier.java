@@ -103,7 +103,10 @@ public final class Applier {
     return store == null ? 0 : store.sizeBytes();
   }
 
-  /** Returns the usage of the idempotency key table as of the last report. Thread-safe. */
+  /**
+   * Returns how full the table of idempotency keys was at the last report to the member.
+   * Thread-safe.
+   */
   public KeyRoom keyRoom() {
     return keyRoom;
   }
@@ -119,8 +122,8 @@ public final class Applier {
   }
 
   /**
-   * Applies committed entries and answers their requests. An entry has no effect if a skip entry in
-   * the same batch names it.
+   * Applies committed entries and answers their requests. A command is not applied if a {@code
+   * SKIP} entry in the same batch refers to it.
    *
    * @return the message for the member, or null if there is none
    */
@@ -267,8 +270,9 @@ public final class Applier {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
-        // If an earlier incarnation of the group wrote the store, commit it under the new identity
-        // now. The log entry that proves the store valid may be compacted later.
+        // If the store was written before the group was recovered, restored or formed again, commit
+        // it under the group's new identity now. This cannot wait, because compaction may delete
+        // the log entry which proves that the store is valid.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
@@ -320,7 +324,10 @@ public final class Applier {
     return stopped != null;
   }
 
-  /** Reports a transient error or damage found by a query, a commit, an export or a check. */
+  /**
+   * Returns a message for the member if a query, a commit, an export or a check has found a
+   * transient error or damage in the store.
+   */
   public @Nullable NodeCommand checkStore() {
     Throwable storeError = answers.takeStoreError();
     if (storeError != null && stopped == null) {
@@ -386,7 +393,7 @@ public final class Applier {
   /**
    * Takes a snapshot, unless a command may be partly applied.
    *
-   * @param background runs the writing of captured states on another thread, in order
+   * @param background runs the tasks that write captured states, in order and on another thread
    * @return the message for the member, or null if the background task will return it
    */
   public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> background) {
@@ -396,7 +403,10 @@ public final class Applier {
     return commitOrWrite(background);
   }
 
-  /** An idle member has no command or query that would notice the error of its store. */
+  /**
+   * Records a transient store error that made a commit fail. On an idle member, no command or query
+   * would discover that error.
+   */
   private @Nullable NodeCommand noteStoreError(@Nullable NodeCommand ofCommit) {
     if (ofCommit instanceof NodeCommand.SnapshotNotTaken failed) {
       answers.noteIfTransient(failed.cause().getCause());

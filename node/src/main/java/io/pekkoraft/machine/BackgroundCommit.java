@@ -6,8 +6,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes a prepared commit once, on the first thread that needs its outcome. So the state
- * machine's thread never waits for a task that has not begun.
+ * Completes a {@link PreparedCommit} once, on the first thread that needs its outcome. If the
+ * background task has not begun yet, the state machine's thread completes the commit itself instead
+ * of waiting for that task.
  */
 final class BackgroundCommit {
   private final long index;

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@link SlowQueries} on another thread. Each read sees the state at one moment after it
- * was handed over, and reports the index of that state, so it is as consistent as any other read.
- * Used by the thread of the {@link Applier}.
+ * Answers {@link SlowQueries} on another thread. Each read sees a fixed view of the store, which is
+ * captured after this class has received the read. The read reports the log index of that view, so
+ * it is as consistent as any other read. Used by the thread of the {@link Applier}.
  */
 public final class BackgroundReads {
   /**
@@ -32,7 +32,10 @@ public final class BackgroundReads {
     this.worker = worker;
   }
 
-  /** Takes a read if it is slow. Otherwise the caller has to answer it. */
+  /**
+   * Takes over a slow read and returns true. For any other read it returns false, and the caller
+   * has to answer that read.
+   */
   public boolean take(ReadRequest read) {
     SlowQueries slow = queries;
     if (slow == null || !UserCode.call(() -> slow.isSlow(read.command()), malformed -> false)) {

@@ -43,7 +43,10 @@ final class EffectTable {
     put(new Effect(index, index == newestIndex ? newestNumber + 1 : 0, content, origin));
   }
 
-  /** Sets the origin of all effects from the given index on that have none yet. */
+  /**
+   * Sets the {@link Effect#origin} of each effect that has none yet and whose index is at least
+   * {@code fromIndex}.
+   */
   void name(long fromIndex, long origin) {
     waiting.replaceAll(
         (place, effect) ->

@@ -43,7 +43,10 @@ public enum GroupPolicy {
   /** The factor by which a partition's commands may exceed {@code max-command-bytes}. */
   private static final long PARTITION_FACTOR = 4;
 
-  /** Such a command still has to fit into a message of 8 MiB, together with its headers. */
+  /**
+   * The upper limit for a partition's commands, which must fit into an 8 MiB message together with
+   * the headers.
+   */
   private static final long MAX_ENLARGED_BYTES = (8 << 20) - (64 << 10);
 
   /** The mechanism that may move the leadership away from a healthy leader. */
@@ -73,9 +76,10 @@ public enum GroupPolicy {
   }
 
   /**
-   * Returns the size of the largest command that the group accepts. In the journal, {@code
-   * max-command-bytes} limits the application's bytes. Each event adds its writer, manifest and
-   * tags, which can be larger than the event itself.
+   * Returns the size of the largest command that the group accepts. A journal partition accepts
+   * more than {@code max-command-bytes}, because there the setting limits only the application's
+   * own bytes. The command also holds each event's writer id, manifest and tags, which can be
+   * larger than the event itself.
    */
   public int maxCommandBytes(int configuredBytes, long maxUncommittedBytes) {
     if (this != PARTITION && this != PLACED_PARTITION) {
@@ -102,7 +106,10 @@ public enum GroupPolicy {
         : LeaderChoice.SPREAD_WITH_JOURNAL;
   }
 
-  /** Whether the group's users wait while its leader holds no lease. Such a group never sleeps. */
+  /**
+   * Whether the group's users have to wait whenever its leader holds no lease. Such a group never
+   * sleeps.
+   */
   public boolean needsLease() {
     return this != APPLICATION;
   }
@@ -116,16 +123,17 @@ public enum GroupPolicy {
   }
 
   /**
-   * Whether readers wait at followers for new entries. The leader then tells the followers of a
-   * commit soon, and not only with the next entry or regular heartbeat.
+   * Whether readers on the followers wait for new entries. If so, the leader announces each commit
+   * promptly, instead of waiting for the next entry or regular heartbeat.
    */
   public boolean isReadAtFollowers() {
     return this == PARTITION || this == PLACED_PARTITION;
   }
 
   /**
-   * Whether a follower may commit its own writes before the leader does. The leader's lease then no
-   * longer proves that its state has all confirmed writes, so every read must go through a member.
+   * Whether a follower may treat the writes that it forwarded as committed before the leader does.
+   * The lease then no longer proves that the leader's state has all confirmed writes, so no read
+   * may bypass the member and use the state directly.
    */
   public boolean commitsAtFollowers() {
     return this == PARTITION || this == PLACED_PARTITION;

@@ -19,14 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each key is stored in one immutable byte array, called a <em>row</em>. Rows are indexed by a
  * hash table and by a queue ordered by expiry. Buckets are sorted, so lookups stay fast despite
- * collisions, and copied on write, so any thread may look up a key. Keys are stored whole, because
- * digests could collide and members of 0.3.0 could not read them in snapshots.
+ * collisions. They are also copied on write, so any thread may look up a key. The table stores
+ * whole keys and not digests, because digests could collide, and members that run release 0.3.0
+ * could not read a snapshot with digests.
  */
 final class KeyTable {
   /**
    * The maximum heap overhead of a row, in addition to its key and result: 16 for the array's
-   * header, 26 for the fields, 7 for padding, 15 in the hash table and 8 in the queue. Part of the
-   * stored format, because it decides which commands are refused.
+   * header, 26 for the fields, 7 for padding, 15 in the hash table and 8 in the queue. The value
+   * must not change, because it decides which commands are refused, and all members must decide
+   * alike.
    */
   static final int ROW_BYTES = 72;
 
@@ -230,8 +232,8 @@ final class KeyTable {
   // --- snapshots
 
   /**
-   * Captures the current keys, so that any thread can write them later. Each key is written as a
-   * session with one answer, a format that all releases can read.
+   * Captures the current keys, so that any thread can write them to a snapshot later. Each key is
+   * written as a session with one answer, a format that all releases can read.
    */
   SnapshotFileAccess.Content capture() {
     byte[][] rows = byEnd.toArray(NO_ROWS);

@@ -6,9 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The latest epoch recorded in the log, from which the ids of effects are derived. The epoch that
- * the member was started with cannot serve that purpose: a recovered group replays entries from the
- * previous epoch, and their effects must keep their ids.
+ * The latest epoch recorded in the log, from which the ids of effects are derived. The ids cannot
+ * be derived from the epoch that the member was started with, because a recovered group replays
+ * entries from the previous epoch, and their effects must keep their ids.
  *
  * @param epoch 0 if the log has recorded no epoch
  * @param term the term of the entry that recorded the epoch
@@ -29,8 +29,9 @@ record NamedEpoch(long epoch, long term) {
 
   /**
    * Returns the origin (a part of the id) for effects created in the given term, or 0 if the epoch
-   * of that term is not recorded yet. The origin depends on the term because one index can have two
-   * entries: a recovery may commit an old entry that had been overwritten in a later term.
+   * of that term is not recorded yet. The origin depends on the term, because two different entries
+   * can be applied at the same index: a recovery may commit an old entry that had been overwritten
+   * in a later term.
    */
   long origin(long entryTerm) {
     boolean isNamed = exists() && entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS;

@@ -16,7 +16,7 @@ final class NumberedAnswers<A> {
   private static final int MIN_PLACES = 4;
   private static final int MAX_PLACES_PER_ANSWER = 8;
 
-  // A number and its answer have the same place. The places before `first` are unused.
+  // A "place" is an index into both `numbers` and `answers`. The places before `first` are unused.
   private long[] numbers = {};
   private List<@Nullable A> answers = new ArrayList<>();
   private int first;
@@ -39,7 +39,7 @@ final class NumberedAnswers<A> {
     return place < 0 ? null : answers.get(place);
   }
 
-  /** Adds the answer to a command that has none. */
+  /** Stores the answer for a command number that has no answer yet. */
   void put(long number, A answer) {
     if (answers.size() == numbers.length) {
       resize();
@@ -59,7 +59,10 @@ final class NumberedAnswers<A> {
     return removed;
   }
 
-  /** Returns the place of a number in the form of {@link Arrays#binarySearch(long[], long)}. */
+  /**
+   * Returns the place of a number. If it is absent, the result is negative, as for {@link
+   * Arrays#binarySearch(long[], long)}.
+   */
   private int search(long number) {
     int end = answers.size();
     return first == end || number > numbers[end - 1]

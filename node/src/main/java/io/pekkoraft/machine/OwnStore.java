@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Applier}.
  *
  * <p>A store that was written before the group was recovered, restored or formed again belongs to
- * another <em>incarnation</em> of the group. It is never overwritten, because it may hold the only
- * copy of some writes.
+ * another <em>incarnation</em> of the group. Such a store is never overwritten, because it may hold
+ * the only copy of some writes.
  */
 final class OwnStore {
   private final DurableState state;
@@ -146,8 +146,8 @@ final class OwnStore {
   }
 
   /**
-   * Commits like {@link #commit}, and hands the slow part to {@code beside} if the store allows
-   * that.
+   * Commits like {@link #commit}. If the store allows it, the slow part is passed to {@code
+   * beside}, which runs it as a background task.
    *
    * @return the message for the member, or null if the task will return it
    */
@@ -164,7 +164,8 @@ final class OwnStore {
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(index, fatal);
     }
-    // The commit may become durable at any moment, so its commands can no longer be skipped.
+    // The commit may become durable at any moment, so the position is updated now. From here on, an
+    // operator can no longer skip a command that the commit includes.
     stored = position;
     usableIndex = index;
     if (prepared == null) {
@@ -206,8 +207,8 @@ final class OwnStore {
   }
 
   /**
-   * Returns the store's damage, if any, in place of the thrown exception, so that the operator is
-   * not told to skip a valid command.
+   * Returns the exception to report. If the store is damaged, the damage is reported instead of
+   * {@code thrown}, so that the operator is not told to skip a valid command.
    */
   Throwable explain(Throwable thrown) {
     StateLostException lost = UserCode.isFatal(thrown) ? null : damage();
@@ -219,8 +220,8 @@ final class OwnStore {
   }
 
   /**
-   * Moves a damaged store aside, but only if a readable snapshot can replace it, because the store
-   * may be the only copy.
+   * Moves a damaged store aside if a readable snapshot can replace it. Otherwise the store stays,
+   * because it may hold the only copy of the state.
    */
   void setAsideIfDamaged(SnapshotDescriptor replacement, SnapshotFileAccess files)
       throws IOException {
@@ -229,7 +230,7 @@ final class OwnStore {
       var file =
           new SnapshotFile(replacement.file(), replacement.length(), replacement.contentHash());
       try {
-        files.open(file).close(); // verifies the snapshot, which may share a damaged file
+        files.open(file).close(); // verifies the snapshot, which may share files with the store
       } catch (IOException e) {
         throw new StateLostException("its store is damaged, and the snapshot cannot be read: " + e);
       }

@@ -16,9 +16,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state that the protocol keeps beside the state machine's own: log time, sessions,
- * timers and effects. Time advances only by the timestamps in the entries, so the same entries lead
- * to the same state on every member.
+ * The replicated state that the protocol keeps beside the state machine's own: sessions, timers,
+ * effects and the log time. The log time is a clock that advances only by the timestamps in the
+ * entries, so the same entries lead to the same state on every member.
  */
 public final class ProtocolState {
   private static final int VERSION_WITHOUT_TIMERS = 1;
@@ -72,8 +72,9 @@ public final class ProtocolState {
 
   /**
    * Returns the log time by which the leader must append a timestamp, or {@link SessionTable#NEVER}
-   * if nothing can expire. Time since the last timestamp is lost when the leader fails, so long
-   * timers get intermediate timestamps, each after a tenth of their remaining time.
+   * if nothing can expire. When the leader fails, the time that has passed since its last timestamp
+   * is not counted. To limit that loss for a long timer, a timestamp is also due whenever a tenth
+   * of the timer's remaining time has passed.
    */
   public long dueNanos() {
     long timer = timers.dueNanos();
@@ -102,8 +103,8 @@ public final class ProtocolState {
   }
 
   /**
-   * Returns whether the state needs the current epoch to be recorded in the log. It is recorded
-   * only on demand, because older releases cannot apply that entry.
+   * Returns whether the state needs the current epoch to be recorded in the log. The epoch is
+   * recorded only on demand, because older releases cannot apply the entry that records it.
    */
   boolean needsEpoch() {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
@@ -189,7 +190,10 @@ public final class ProtocolState {
         : new Outcome.Committed(call.index(), result);
   }
 
-  /** Expires sessions and fires timers in time order. Sessions go first on a tie. */
+  /**
+   * Expires sessions and fires timers in time order. If a session and a timer are due at the same
+   * time, the session expires first.
+   */
   private void expireDue(Call call) {
     while (nextEndNanos() <= logTimeNanos) {
       if (sessions.dueNanos() <= timers.dueNanos()) {
@@ -378,7 +382,8 @@ public final class ProtocolState {
   }
 
   /**
-   * Reads exactly the output of {@link #write}, whose first eight bytes the caller has consumed.
+   * Reads the output of {@link #write}, and no bytes beyond it. The caller has already consumed the
+   * first eight bytes.
    */
   static ProtocolState read(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);

@@ -58,7 +58,10 @@ final class QueryAnswers {
     return storeError.get() == null ? null : storeError.getAndSet(null);
   }
 
-  /** Keeps a transient error of the store, which may refuse all work until it is rolled back. */
+  /**
+   * Keeps the exception and returns true if it is a transient error of the store. After such an
+   * error, the store may refuse all work until it is rolled back.
+   */
   boolean noteIfTransient(@Nullable Throwable thrown) {
     boolean isTransient = thrown instanceof LocalFailure && TransientIoException.isCauseOf(thrown);
     if (isTransient) {

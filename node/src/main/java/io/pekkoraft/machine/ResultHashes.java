@@ -22,7 +22,10 @@ public final class ResultHashes {
   private static final int KEPT = 4 * BLOCK;
   private static final int FACTOR = 0x9E3779B1;
 
-  /** The phrase by which a status reports that the other members contradict its results. */
+  /**
+   * A member's status contains this phrase if the member is <em>outvoted</em>, which means that a
+   * majority of the voters agrees on a result that differs from this member's.
+   */
   public static final String OUTVOTED = "on which a majority agrees";
 
   private static final String CONSEQUENCE =
@@ -152,14 +155,16 @@ public final class ResultHashes {
     return 0;
   }
 
-  /** Returns whether the current state is known to have diverged from any leader's. */
+  /**
+   * Returns whether this member's state is known to differ from that of a present or former leader.
+   */
   public boolean differs() {
     return differsAt != 0;
   }
 
   /**
-   * Returns the first index whose result is known to differ from this leader's, or 0. An outvoted
-   * member reports its difference to every leader.
+   * Returns the first index at which this member's result is known to differ from the given
+   * leader's, or 0. An outvoted member reports its difference to every leader.
    */
   public long differsAt(NodeId leader) {
     return isOutvoted() || (differsInThisTerm && leader.equals(differsFrom)) ? differsAt : 0;
@@ -170,7 +175,10 @@ public final class ResultHashes {
     differsInThisTerm = false;
   }
 
-  /** Records that these voters agree on another result. This lasts until the state is restored. */
+  /**
+   * Records that the given voters agree on a result that differs from this member's. The member
+   * stays outvoted until its state is restored or {@link #liftVerdict} is called.
+   */
   public void outvote(long index, List<NodeId> majority) {
     differsAt = index;
     differsFrom = majority.get(0);

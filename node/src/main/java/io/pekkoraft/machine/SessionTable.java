@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * effect twice (thesis 6.3). The limits are constants or come from the log, because members with
  * different limits would refuse different commands.
  *
- * <p>Until the log sets a limit for idempotency keys, each key counts as a session with one answer,
- * as in 0.3.0. After that, keys have a separate budget and count with their size in the {@link
- * KeyTable}.
+ * <p>Until a log entry sets a limit for idempotency keys, each key counts as a session with one
+ * answer, as in release 0.3.0. After that, keys have a separate budget, and each key counts with
+ * the size that it takes in the {@link KeyTable}.
  *
  * <p>{@link VaryingResults} do not count towards the limits, because their sizes differ between
  * members. Each member bounds them locally, and keeps a placeholder for a result that does not fit.
@@ -43,9 +43,10 @@ public final class SessionTable {
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
-   * Extra capacity above {@link #MAX_BYTES} for sessions, which idempotency keys cannot use. A
+   * Extra capacity above {@link #MAX_BYTES} that sessions can use, but idempotency keys cannot. A
    * second reserve of this size is kept for the lowest unanswered command of each session. Both
-   * reserves take effect once the log has recorded an epoch.
+   * reserves take effect once the log has recorded an epoch, because that entry proves that no
+   * member runs an older release without the reserves.
    */
   static final long RESERVED_BYTES = 8L << 20;
 
@@ -120,7 +121,7 @@ public final class SessionTable {
   /** The size of all sessions, excluding keys. */
   private long bytes;
 
-  /** The part of {@link #bytes} that the results take. */
+  /** The part of {@link #bytes} that is taken up by results. */
   private long resultBytes;
 
   /**
@@ -196,8 +197,8 @@ public final class SessionTable {
   /**
    * Applies a request. The caller must first expire all sessions and keys that are due.
    *
-   * @param hasReserves false until the log has recorded an epoch, because all releases must apply
-   *     earlier entries identically
+   * @param hasReserves false until the log has recorded an epoch. Older releases have no reserves,
+   *     and all releases must apply the entries before that point identically
    * @param varying null if equal results have equal sizes on all members
    * @return the answer to the caller
    */
@@ -248,7 +249,10 @@ public final class SessionTable {
     return done(index);
   }
 
-  /** Commands of one session tend to follow each other, so it usually keeps its place. */
+  /**
+   * Sets a session's expiry time. A session often sends several commands in a row, so its position
+   * in {@link #byEnd} usually stays the same and it need not be inserted again.
+   */
   private void renew(Session session, long endNanos) {
     Session next = byEnd.last() == session ? null : byEnd.higher(session);
     if (session.endNanos <= endNanos && (next == null || endNanos < next.endNanos)) {

@@ -6,8 +6,8 @@ import io.pekkoraft.api.DurableState;
 public interface SlowQueries extends DurableState {
 
   /**
-   * A query with an unchanging view of the state. It is closed before a rollback or a restore,
-   * unless the member stops first.
+   * A query with an unchanging view of the state. The member closes it before any rollback or
+   * restore, but may leave it open when the member stops.
    */
   interface Captured extends AutoCloseable {
     byte[] answer();

@@ -24,7 +24,10 @@ public interface SnapshotFileAccess {
    */
   InputStream open(SnapshotFile file) throws IOException;
 
-  /** Makes a snapshot of immutable files. {@link #open} returns it as a {@link ListedState}. */
+  /**
+   * Writes a snapshot that consists of a list of immutable files. {@link #open} returns such a
+   * snapshot as a {@link ListedState}.
+   */
   default SnapshotFile writeList(long index, byte[] protocolState, List<StateFile> state)
       throws IOException {
     throw new IOException("this member cannot store a snapshot as a list of files");

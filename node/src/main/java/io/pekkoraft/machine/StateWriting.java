@@ -19,16 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a snapshot for an {@link Applier}. If the state machine can capture its state, it is
- * written in the background while later commands are applied; otherwise it is written at once.
- * Called between two commands.
+ * Writes a snapshot for an {@link Applier}. If the state machine can capture its state, the
+ * snapshot is written in the background while later commands are applied; otherwise it is written
+ * at once. Called between two commands.
  */
 final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
   /**
-   * The largest session table that allows a snapshot to be a list of files. The list embeds the
-   * table and is limited to 256 MiB. With a larger table, the snapshot is written as a stream.
+   * A snapshot can be written as a list of files only if the session table is at most this large.
+   * The list embeds the table and is limited to 256 MiB. With a larger table, the snapshot is
+   * written as a stream.
    */
   private static final long MAX_SESSION_BYTES_IN_LIST = 192L << 20;
 
@@ -189,8 +190,8 @@ final class StateWriting {
   }
 
   /**
-   * @throws IOException if the step fails. Other non-fatal exceptions are wrapped, because they
-   *     leave the state unchanged
+   * @throws IOException if the step fails. Any other non-fatal exception is wrapped in an {@code
+   *     IOException}, because a failed write leaves the state intact and need not stop the member
    */
   static <T> @Nullable T guarded(Step<T> step) throws IOException {
     try {

@@ -19,10 +19,13 @@ final class TimerTable {
   static final int MAX_TIMERS = 100_000;
   static final int MAX_NAME_BYTES = 255;
 
-  /** The log time passed for an entry without a timestamp. */
+  /** The value that stands in for the log time when an entry has no timestamp. */
   static final long UNKNOWN = -1;
 
-  /** Effectively unlimited, but low enough to avoid overflow. */
+  /**
+   * The longest duration of a timer. It is effectively unlimited, but short enough to avoid
+   * overflow.
+   */
   private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
   /**
@@ -35,8 +38,8 @@ final class TimerTable {
       new TreeSet<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
 
   /**
-   * The durations of timers started by entries without a timestamp. They begin at the next
-   * timestamp, so that they cannot fire early.
+   * The durations of the timers that were started by an entry without a timestamp. These timers
+   * begin to run at the next timestamp, so that they cannot fire early.
    */
   private final Map<String, Long> awaitingTimestamp = new LinkedHashMap<>();
 

@@ -35,8 +35,8 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns the store's position as a descriptor if the committed log contains its last entry,
-   * otherwise null.
+   * Returns the store's position as a snapshot descriptor if the committed log contains the store's
+   * last entry, otherwise null.
    *
    * @param from the index after which the member has to apply the log
    */
@@ -53,7 +53,8 @@ public final class UnprovenStoreException extends IOException {
 
   /**
    * Returns whether the store's last entry may still be committed. That is impossible once an entry
-   * of the current term is committed, because all later entries come from this incarnation.
+   * of the current term is committed, because all later entries come from the group's current
+   * incarnation.
    */
   public boolean mayBeProvenLater(NodeState state) {
     long committed = state.commitIndex();

@@ -15,8 +15,9 @@ public interface VaryingResults {
   long digestOf(byte[] result);
 
   /**
-   * Returns a short placeholder with the same digest, which is stored if the result does not fit.
-   * It tells a retrying client that its command was applied.
+   * Returns a short placeholder with the same digest as the result. The session table stores the
+   * placeholder if it has no room for the result. The placeholder tells a retrying client that its
+   * command was applied.
    */
   byte[] placeholderFor(byte[] result);
 }

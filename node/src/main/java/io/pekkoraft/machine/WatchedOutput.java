@@ -8,7 +8,7 @@ import java.io.OutputStream;
 final class WatchedOutput extends OutputStream {
   private final OutputStream file;
 
-  /** Set during each call to the file, and stays set once a call has thrown. */
+  /** True during each call to the file. It stays true once such a call has thrown. */
   private boolean isInFile;
 
   private WatchedOutput(OutputStream file) {

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The empty state machine and snapshot files of a witness. They let it compact its log like any
- * other member, with snapshots that consist of a descriptor only.
+ * The empty state machine and snapshot files of a witness. With them, a witness compacts its log
+ * like any other member, but its snapshots consist only of a descriptor and have no file.
  */
 public class Witness implements MachineAdapter, SnapshotFileAccess {
   private static final byte[] NOTHING = {};

@@ -4,9 +4,9 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A message between processes, possibly a large one. Such messages are normally lost while the
- * receiver is down. They are therefore not logged as dead letters, which would bury the
- * application's dead letters.
+ * A message between processes, possibly a large one. It is normal for such messages to be lost
+ * while the receiver is down. They are therefore not logged as dead letters, because the many log
+ * lines would hide the application's own dead letters.
  */
 @InternalApi
 public interface Carried extends DeadLetterSuppression {

@@ -20,8 +20,9 @@ public interface ClientRequest {
   byte[] command();
 
   /**
-   * Returns the kind of log entry that the request needs. It is {@code SKIP} if the request names a
-   * command to skip, and {@code CONFIGURATION} if it asks for a membership change.
+   * Returns the kind of log entry that the request needs. It is {@code SKIP} if the request asks
+   * the group to skip a poisoned command, and {@code CONFIGURATION} if it asks for a membership
+   * change.
    */
   default LogEntry.Kind kind() {
     return LogEntry.Kind.COMMAND;
@@ -29,8 +30,8 @@ public interface ClientRequest {
 
   /**
    * Returns the consistency of a read, or null for a command. A read is never appended to the log.
-   * It is completed as {@code Committed}, with the index of the last entry that the answer
-   * includes.
+   * Its successful outcome is nevertheless {@code Committed}, with the index of the last entry that
+   * the answer includes.
    */
   default @Nullable ReadConsistency consistency() {
     return null;
@@ -54,9 +55,9 @@ public interface ClientRequest {
   }
 
   /**
-   * Returns whether a member of this epoch may serve the request. The method is called just before
-   * the request is sent to another process. If the request has no epoch yet, the call binds it to
-   * the given one.
+   * Returns whether a member of the given epoch may serve the request. The method is called just
+   * before the request is sent to another process. If the request has no epoch yet, the call binds
+   * it to the given one.
    */
   default boolean admitsEpoch(long epoch) {
     return true;

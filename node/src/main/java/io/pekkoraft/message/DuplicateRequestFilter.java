@@ -4,13 +4,14 @@ import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Detects duplicates of forwarded requests. The network may deliver a request twice, and this node
- * may have another role the second time. The duplicate must not take effect again. It must not be
- * refused either, because the first copy may have taken effect.
+ * Detects duplicates of forwarded requests. The network may deliver a request twice, and this
+ * member's role may have changed when the second copy arrives. The duplicate must not take effect
+ * again. It must not be refused either, because the first copy may have taken effect.
  *
- * <p>Messages are reordered only over short distances, so a sliding window of request numbers for
- * each boot id of a sender is enough. A request below the window is dropped like a duplicate, and
- * its caller learns at the deadline that the outcome is unknown.
+ * <p>Messages are reordered only over short distances, so it is enough to remember a sliding window
+ * of recent request ids. There is one window for each sender and boot id. A request below the
+ * window is dropped like a duplicate, and its caller learns at the deadline that the outcome is
+ * unknown.
  */
 @InternalApi
 public final class DuplicateRequestFilter {

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A part of the protocol that not every version understands, or that can be switched off. A member
+ * A part of the protocol that not every release understands, or that can be switched off. A member
  * lists its features in the header of each message, and its peers use only the listed features when
  * they talk to it. Two upgraded members can therefore use a feature before all others support it.
  */
@@ -19,8 +19,8 @@ public enum Feature {
   FETCHED_SNAPSHOTS(1),
 
   /**
-   * The log entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and the snapshots taken
-   * after it.
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and the format of the
+   * snapshots that are taken after that entry.
    */
   EPOCHS(2),
 
@@ -34,8 +34,8 @@ public enum Feature {
   SINGLE_RESULTS(5),
 
   /**
-   * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the snapshots taken
-   * after it.
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the format of the
+   * snapshots that are taken after that entry.
    */
   KEY_LIMIT(6),
 

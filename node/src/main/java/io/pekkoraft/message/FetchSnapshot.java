@@ -15,7 +15,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public record FetchSnapshot(long term, LogPosition last, List<Source> from)
     implements PeerMessage.AboutSnapshots {
-  /** The maximum number of members in a group. */
+  /** The maximum number of sources, which equals the maximum number of members in a group. */
   public static final int MAX_SOURCES = 255;
 
   /**

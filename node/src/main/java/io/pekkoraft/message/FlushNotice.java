@@ -3,9 +3,10 @@ package io.pekkoraft.message;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells a follower that the leader has its log on disk up to an index, and that the two are a
- * majority. The type implements {@code AboutSleep} only because the released sealed interface
- * {@link PeerMessage} cannot get new direct subtypes.
+ * Tells a follower that the leader's log is on disk up to an index, and that the leader and this
+ * follower together form a majority. The follower can then treat those entries as committed once
+ * they are on its own disk too. The type implements {@code AboutSleep} only because the released
+ * sealed interface {@link PeerMessage} cannot get new direct subtypes.
  *
  * @param term the leader's term
  * @param index the last entry on the leader's disk

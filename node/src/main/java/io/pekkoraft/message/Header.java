@@ -8,8 +8,8 @@ import io.pekkoraft.log.NodeId;
  * Names the sender and the receiver of a message. The receiver checks the header before it trusts
  * anything else in the message.
  *
- * <p>In the names of this package, a <i>life</i> is a boot id: a random number that a member draws
- * each time it starts.
+ * <p>In the identifiers of this package, <i>life</i> means a boot id: a random number that a member
+ * draws each time it starts.
  *
  * @param group the group, with its incarnation
  * @param from the sender
@@ -19,8 +19,8 @@ import io.pekkoraft.log.NodeId;
  * @param toIncarnation the receiver's incarnation, as the sender knows it
  * @param toLife the receiver's boot id as the sender knows it, or {@link #UNKNOWN_LIFE} if the
  *     sender has not heard from the receiver yet
- * @param features one bit for each {@link Feature} that the sender supports, including those that
- *     this version does not know
+ * @param features one bit for each {@link Feature} that the sender supports, including features
+ *     that the receiver's release does not know
  */
 @StableApi
 public record Header(

@@ -8,11 +8,15 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param usedBytes the bytes that count towards the limit; 0 if there are no keys
  * @param limitBytes the size at which new keys are refused
- * @param isNamed whether a log entry has set the limit. Until then, sizes are computed as in 0.3.0
+ * @param isNamed whether a log entry has set the limit. Until then, each key counts as a session
+ *     with one answer, as in release 0.3.0
  */
 @InternalApi
 public record KeyRoom(long usedBytes, long limitBytes, boolean isNamed) {
-  /** The limit until a log entry sets one, and the default of the setting. */
+  /**
+   * The limit that applies until a log entry sets one. It is also the default value of {@link
+   * #SETTING}.
+   */
   public static final long FIRST_LIMIT_BYTES = 64L << 20;
 
   public static final long LOWEST_LIMIT_BYTES = 1L << 20;
@@ -23,10 +27,13 @@ public record KeyRoom(long usedBytes, long limitBytes, boolean isNamed) {
    */
   public static final long HIGHEST_LIMIT_BYTES = 1L << 30;
 
-  /** The setting for the limit. The leader writes its own value into the log. */
+  /**
+   * The name of the setting for the limit. The leader writes the value from its own configuration
+   * into the log.
+   */
   public static final String SETTING = "pekko-raft.idempotency-table-bytes";
 
-  /** The name of the table among the queues of an {@code Explanation}. */
+  /** The name under which an {@code Explanation} shows this table in its list of queues. */
   public static final String QUEUE = "idempotency_keys";
 
   public static final KeyRoom UNUSED = new KeyRoom(0, FIRST_LIMIT_BYTES, false);

@@ -28,7 +28,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
   <R> R accept(Visitor<R> visitor);
 
-  /** Has one method for each command, so that a handler that forgets one does not compile. */
+  /** Has one method for each command, so a handler that omits a command does not compile. */
   interface Visitor<R> {
     R onEnvelope(Envelope envelope);
 
@@ -37,7 +37,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     R onConnectionClosed(ConnectionClosed closed);
 
     /**
-     * Called only in a group that may sleep. Visitors for such a group must override this method.
+     * Called only in a group that may sleep, which means that it stops its heartbeats while it is
+     * idle. Visitors for such a group must override this method.
      */
     default R onContactChanged(ContactChanged changed) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + changed);
@@ -130,8 +131,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The other end has closed the connection to a peer's process, as happens when that process dies.
-   * This is only a hint: the peer may still be running.
+   * The connection to a peer's process was closed from the peer's side, as happens when that
+   * process dies. This is only a hint: the peer may still be running.
    */
   record ConnectionClosed(NodeId peer) implements NodeCommand {
     @Override
@@ -152,8 +153,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A message in a member's name has arrived from an address other than that member's known
-   * address. The message itself was dropped.
+   * A message names a member as its sender, but has arrived from an address other than that
+   * member's known address. The message itself was dropped.
    *
    * @param header the header of that message
    * @param back sends an envelope to the process that sent the message
@@ -190,7 +191,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** The batch with this ticket and all earlier batches are durable. */
+  /**
+   * The batch of log writes whose number is {@code ticket} is durable, and so are all earlier
+   * batches.
+   */
   record Persisted(long ticket) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -255,8 +259,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Begins or ends a hold, during which a leader appends no commands. Commands wait until all holds
-   * have ended, so the caller must end its hold soon.
+   * Begins or ends a <i>hold</i>, which is a period in which the leader appends no commands.
+   * Commands wait until all holds have ended, so the caller must end its hold soon.
    *
    * @param lastIndex receives the leader's last index, or 0 if the member does not lead
    */
@@ -451,8 +455,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * Requests a snapshot that also includes a given entry.
    *
    * @param leastIndex the index of that entry, which may not be applied yet
-   * @param releasesOlder whether to release the older snapshots that are kept for finished backups
-   *     and transfers. If so, the reply waits for any older snapshot that is still being written
+   * @param releasesOlder whether the member stops keeping older snapshots for backups and transfers
+   *     that have finished. If so, the reply waits for any older snapshot that is still being
+   *     written
    * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
    * @param begun receives the snapshot's last index as soon as that index is fixed. It may be
    *     called more than once, and must not block
@@ -474,14 +479,14 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   /**
    * The reply to {@link Explain}.
    *
-   * @param awaited a description of what each request is waiting for. It is empty for a request
-   *     that the member has not taken yet or has passed to the state machine
+   * @param awaited a description of what each request is waiting for. It is empty if the member has
+   *     not taken the request from the queue yet, or has already passed it to the state machine
    */
   record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {}
 
   /**
-   * Asks for the member's status and for what its clients' requests are waiting for. The member
-   * replies at once, in every role.
+   * Asks for the member's status, and for the reason why each of the given client requests is still
+   * waiting. The member replies at once, in every role.
    *
    * @param replyTo called in the member's actor. It must not block
    */

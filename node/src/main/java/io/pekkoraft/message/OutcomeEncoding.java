@@ -23,7 +23,10 @@ public final class OutcomeEncoding {
 
   private OutcomeEncoding() {}
 
-  /** Encodes an answer as {@code Committed}, with the last index that the answer reflects. */
+  /**
+   * Encodes the answer to a read as {@code Committed}, with the last index that the answer
+   * reflects.
+   */
   public static Outcome encode(ReadOutcome outcome) {
     return outcome instanceof ReadOutcome.Answered answered
         ? new Outcome.Committed(answered.index(), answered.answer())
@@ -31,8 +34,9 @@ public final class OutcomeEncoding {
   }
 
   /**
-   * A change is carried as {@code Committed}, with the configuration as its result. A refusal is
-   * carried as {@code Rejected}, with a reason that begins with the name of the {@link Refusal}.
+   * Encodes a successful change as {@code Committed}, with the new configuration as its result. A
+   * refusal is encoded as {@code Rejected}, with a reason that begins with the name of the {@link
+   * Refusal}.
    */
   public static Outcome encode(MembershipOutcome outcome) {
     if (outcome instanceof MembershipOutcome.Changed changed) {

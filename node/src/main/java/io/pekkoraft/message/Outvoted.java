@@ -5,13 +5,14 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells a follower with a different result whether a majority contradicts it. The type implements
+ * The leader's verdict on a follower whose state machine has produced a different result from the
+ * leader's. It says whether a majority of the voters contradicts that follower. The type implements
  * {@code AboutSleep} only because the released sealed interface {@link PeerMessage} cannot get new
  * direct subtypes.
  *
  * @param index the entry at which the follower has reported the difference
- * @param majority the voters that agree with each other. An empty list says that no majority agrees
- *     with the leader, which lifts an earlier verdict
+ * @param majority the voters that agree with each other. An empty list means that no majority
+ *     agrees with the leader, so the follower no longer counts as outvoted
  */
 @InternalApi
 public record Outvoted(long term, long index, List<NodeId> majority)

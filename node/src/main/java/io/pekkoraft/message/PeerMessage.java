@@ -33,8 +33,8 @@ public sealed interface PeerMessage extends Carried {
   int NUMBERS_BYTES = 24;
 
   /**
-   * Returns the sender's term. For a pre-vote request and its grant, it is the term of the intended
-   * election.
+   * Returns the sender's term. For a pre-vote request, and for a reply that grants it, this is the
+   * term of the intended election.
    */
   long term();
 
@@ -45,9 +45,9 @@ public sealed interface PeerMessage extends Carried {
 
   /**
    * Returns true if the receiver accepts the message only from a member. That applies to replies,
-   * orders, commands and everything that a leader sends. A vote request is instead judged by term,
-   * log and leader stickiness. If the receiver may not know yet that the sender is a member, the
-   * sender first sends an {@link Introduction}.
+   * forwarded commands, messages that tell the receiver to act, and everything that a leader sends.
+   * A vote request is instead judged by term, log and leader stickiness. If the receiver may not
+   * know yet that the sender is a member, the sender first sends an {@link Introduction}.
    */
   default boolean isOfMembersOnly() {
     return true;
@@ -61,7 +61,7 @@ public sealed interface PeerMessage extends Carried {
     return false;
   }
 
-  /** Has one method for each message, so that a handler that forgets one does not compile. */
+  /** Has one method for each message, so a handler that omits a message does not compile. */
   interface Visitor<R> {
     R onVoteRequest(VoteRequest request);
 
@@ -106,7 +106,8 @@ public sealed interface PeerMessage extends Carried {
     R onNamesakes(AboutNamesakes message);
 
     /**
-     * Called only in a group that may sleep. Visitors for such a group must override this method.
+     * Called only in a group that may sleep, which means that it stops its heartbeats while it is
+     * idle. Visitors for such a group must override this method.
      */
     default R onSleep(AboutSleep message) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
@@ -136,7 +137,8 @@ public sealed interface PeerMessage extends Carried {
    *
    * @param term the candidate's term
    * @param last the end of the candidate's log
-   * @param transferId the leadership transfer that made it a candidate, or {@link #NO_TRANSFER}
+   * @param transferId the leadership transfer that made the sender a candidate, or {@link
+   *     #NO_TRANSFER}
    */
   record VoteRequest(long term, LogPosition last, long transferId) implements PeerMessage {
     @Override
@@ -187,8 +189,8 @@ public sealed interface PeerMessage extends Carried {
    * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
    *     lasts longer
-   * @param placed the entries in the slice that come from requests which the receiver forwarded
-   *     under its current boot id
+   * @param placed the log indexes at which the slice holds requests that the receiver has forwarded
+   *     since its last start
    */
   record AppendEntries(
       long term,
@@ -291,16 +293,18 @@ public sealed interface PeerMessage extends Carried {
    * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
    *     lasts longer
-   * @param provenNanos a time on the receiver's clock, such that the log up to {@code commitIndex}
-   *     contains every write that was confirmed until then; or {@link #NOTHING_PROVEN}
+   * @param provenNanos a time on the receiver's clock, or {@link #NOTHING_PROVEN}. Every write that
+   *     was confirmed by that time is in the log up to {@code commitIndex}
    * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
    * @param results a hash of the leader's result for each entry. It is sent to a follower whose
    *     results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after either
-   *     member has restored a snapshot, when their overall hashes cannot be compared
+   *     member has restored a snapshot, because the two members cannot compare their cumulative
+   *     hashes then
    * @param durableIndex the last index on the leader's disk. Followers remember it, so that they
    *     notice if the leader later restarts on an older copy of its disk
-   * @param sharedIndex the index up to which all members have the committed log; 0 if that is
-   *     unknown, or if the state is so small that no log is kept for absent members
+   * @param sharedIndex the index up to which all members have the committed log. Later entries are
+   *     kept for members that are absent. It is 0 if it is unknown, or if the state is so small
+   *     that an absent member can catch up from a snapshot instead
    */
   record Heartbeat(
       long term,
@@ -316,8 +320,8 @@ public sealed interface PeerMessage extends Carried {
       implements PeerMessage {
 
     /**
-     * The value of {@code provenNanos} if the leader has no proof, or has not received a reading of
-     * the receiver's clock.
+     * The value of {@code provenNanos} if the leader cannot prove that its commit index is current,
+     * or has not received a reading of the receiver's clock.
      */
     public static final long NOTHING_PROVEN = Long.MIN_VALUE;
 
@@ -394,9 +398,9 @@ public sealed interface PeerMessage extends Carried {
    * @param sentNanos the value from the heartbeat
    * @param matchIndex the index up to which the follower's log is durable and known to match the
    *     leader's. It covers only writes that had finished before the heartbeat arrived
-   * @param lastIndex the last index that the follower found to match, whether durable or not. From
-   *     this hint the leader sees that an append was lost, or that a restarted follower no longer
-   *     knows how far the logs match
+   * @param lastIndex the last index at which the follower's log is known to match the leader's,
+   *     whether durable or not. From this hint the leader can tell that an append was lost, or that
+   *     a restarted follower no longer knows how far the logs match
    * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
    *     it promises nothing
    * @param appliedIndex the last entry that the follower has applied
@@ -406,8 +410,8 @@ public sealed interface PeerMessage extends Carried {
    *     machine's durable store
    * @param ownNanos the send time on the follower's clock
    * @param version the newest version that the follower's state machine supports
-   * @param resultHash a hash of the results of its commands up to {@code appliedIndex}, or 0 if
-   *     unknown
+   * @param resultHash a hash of the follower's results for the commands up to {@code appliedIndex},
+   *     or 0 if unknown
    * @param differsAt the first command whose result is known to differ from the leader's, or 0 if
    *     there is none
    */
@@ -587,7 +591,8 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Asks the leader which index the pending reads of a member have to see (thesis 6.4).
+   * Asks the leader for the index that the sender must apply before it answers its pending reads
+   * (thesis 6.4).
    *
    * @param round the number of the request, which is unique for the sender's boot id. The request
    *     covers the reads that were pending when it was first sent
@@ -616,8 +621,8 @@ public sealed interface PeerMessage extends Carried {
   /**
    * The reply to a {@link ReadIndexRequest}.
    *
-   * @param round the value from the request. No read has the round 0, which the wire format uses
-   *     for resignations
+   * @param round the value from the request. It is never 0, because the wire format encodes a
+   *     {@link Resignation} as a reply with the round 0
    * @param index a committed index that covers every write that was confirmed when the request
    *     arrived. It is 0 if the sender is no longer the leader or cannot reach a majority
    */
@@ -634,7 +639,7 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Carries clients' commands from a member that is not the leader to the leader.
+   * Carries clients' commands to the leader from another member.
    *
    * @param term the only term in which the commands may be appended
    * @param requests at least one command, in the order in which they are to be appended
@@ -716,7 +721,7 @@ public sealed interface PeerMessage extends Carried {
   record Placed(long index, long requestId) {}
 
   /**
-   * Carries the outcomes of forwarded requests from the leader. The requests of one {@link
+   * The leader's reply with the outcomes of forwarded requests. The requests of one {@link
    * ForwardProposal} may be answered by several replies, and one reply may answer several
    * proposals. A result is sent only when the command is committed and applied.
    *
@@ -778,8 +783,8 @@ public sealed interface PeerMessage extends Carried {
   /** The outcome of the {@link Forwarded} request with this id. */
   record Answered(long requestId, Outcome outcome) {
     /**
-     * Returns the maximum size of this outcome in a message, counting three bytes for each
-     * character.
+     * Returns the maximum size of this outcome in a message. The text of a failure counts with
+     * three bytes for each character.
      */
     public int carriedBytes() {
       return NUMBERS_BYTES
@@ -813,9 +818,9 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages for putting an idle group to sleep, for waking it, for a leader's resignation and
-   * flushes, and about different results. The cases are internal, and a later release may have
-   * more.
+   * The messages that put an idle group to sleep and wake it. This type also covers three unrelated
+   * messages: {@link Resignation}, {@link FlushNotice} and {@link Outvoted}. The subtypes are
+   * internal, and a later release may have more.
    */
   sealed interface AboutSleep extends PeerMessage
       permits Sleep, WakeUp, Outvoted, Resignation, FlushNotice {
@@ -832,8 +837,8 @@ public sealed interface PeerMessage extends Carried {
 
   /**
    * Says that the sender is the leader or a candidate under a configuration that the receiver may
-   * not have yet. The receiver has to trust the member from which it will get that configuration
-   * (thesis 4.1). The message does not change any term.
+   * not have yet. The receiver has to accept the sender as a member, because it may get that
+   * configuration only from the sender (thesis 4.1). The message does not change any term.
    *
    * @param term the sender's term, for information only
    * @param members the position of that configuration in the log
@@ -881,9 +886,10 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Announces that the sender has restarted. A member sends it to all others when it starts, and to
-   * any member that addresses an old boot id. The header carries the present boot id, and the
-   * receiver replies with {@link Acknowledged}. The message does not change any term.
+   * Announces that the sender has restarted. A member sends it to all others when it starts, and
+   * later to any member that still addresses messages to one of its old boot ids. The header
+   * carries the present boot id, and the receiver replies with {@link Acknowledged}. The message
+   * does not change any term.
    *
    * @param term the sender's term, for information only
    */
@@ -901,17 +907,17 @@ public sealed interface PeerMessage extends Carried {
 
   /**
    * The reply to an {@link OtherLife}. It reminds the restarted member of what it promised in its
-   * earlier runs. If that member's disk still has all of it, the member does not need to do
-   * anything. The message does not change any term.
+   * earlier runs. If that member's disk still has everything that it promised, the member does not
+   * need to do anything. The message does not change any term.
    *
    * @param term the sender's term, for information only
    * @param promised the latest term in which the receiver voted, acknowledged entries or was the
    *     leader, and the end of its log at that time; {@link LogPosition#ZERO} if the sender has
    *     heard nothing from it
    * @param committed the latest entry that the sender knows to be committed
-   * @param knownStart the number of the receiver's latest start that the sender knows, or 0 if it
-   *     knows none
-   * @param ownStart the number of the sender's own start, if that is on its disk
+   * @param knownStart the receiver's latest start number that the sender knows, or 0 if it knows
+   *     none. Each member numbers its starts, and stores the number on its disk
+   * @param ownStart the sender's own start number, if that number is already on its disk
    */
   record Acknowledged(
       long term, LogPosition promised, LogPosition committed, long knownStart, long ownStart)
@@ -921,7 +927,10 @@ public sealed interface PeerMessage extends Carried {
       return visitor.onAcknowledged(this);
     }
 
-    /** Returns true, because the message is only for the boot id that announced itself. */
+    /**
+     * Returns true, because the message is valid only for the boot id that sent the {@link
+     * OtherLife}.
+     */
     @Override
     public boolean answers() {
       return true;
@@ -953,11 +962,12 @@ public sealed interface PeerMessage extends Carried {
   /**
    * Lists the boot ids under which the sender has recently heard from {@code member}. If there are
    * several, every receiver forwards the list to that member, because different receivers may reach
-   * different processes.
+   * different processes under that node id.
    *
    * @param term the sender's term, for information only
    * @param lives at most {@link #MAX_LIVES} boot ids
-   * @param doubted whether it is proven that two of them run at the same time
+   * @param doubted whether it is proven that two of those boot ids belong to processes that run at
+   *     the same time
    * @param ending the boot id of the duplicate process that has to stop permanently, or {@link
    *     Header#UNKNOWN_LIFE} if that is not decided
    */
@@ -980,8 +990,8 @@ public sealed interface PeerMessage extends Carried {
    * long the two messages were delayed.
    *
    * @param term the sender's term, for information only
-   * @param others the boot ids that had started when this message was sent; at most {@link
-   *     #MAX_LIVES}
+   * @param others the boot ids of the other processes that the sender knew of when it sent this
+   *     message; at most {@link #MAX_LIVES}
    */
   record StillHere(long term, List<Long> others) implements AboutNamesakes {
     public StillHere {

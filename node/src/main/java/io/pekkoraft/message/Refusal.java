@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}, and
- * never by sending another request.
+ * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}. It
+ * never sends another request to find out the cause.
  *
  * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, which cannot
  * get new subtypes. If two causes share a subtype, a fixed phrase in the reason distinguishes them.
@@ -29,7 +29,9 @@ public enum Refusal {
   MEMBER_REMOVED,
   /** The session has ended. The command can be retried in another session. */
   SESSION_ENDED,
-  /** The request is bound to an epoch other than its client's current one. */
+  /**
+   * The request belongs to a different epoch than the one that its client now knows for the group.
+   */
   OTHER_EPOCH,
   /** The client or handle was closed. */
   CLOSED,
@@ -55,11 +57,14 @@ public enum Refusal {
 
   /**
    * The outcome when a session's client was closed. It is not {@code Rejected}, because the
-   * application would then try in vain to open a new session.
+   * application would react to that by opening a new session, which a closed client cannot do.
    */
   public static final Outcome.NoLeader CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
 
-  /** {@code Overloaded} has no reason field, so the extra nanosecond identifies this cause. */
+  /**
+   * The outcome when the table of idempotency keys is full. {@code Overloaded} has no field for a
+   * reason, so one extra nanosecond in the retry delay identifies this cause.
+   */
   public static final Outcome.Overloaded KEYS_ARE_FULL =
       new Outcome.Overloaded(Duration.ofMillis(100).plusNanos(1));
 

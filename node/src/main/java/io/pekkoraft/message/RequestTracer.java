@@ -38,7 +38,7 @@ public interface RequestTracer {
     return RequestTrace.NONE;
   }
 
-  /** Wraps a function so that it runs in the caller's trace context on any thread. */
+  /** Wraps a function so that it runs in the caller's trace context, whichever thread runs it. */
   default <T, R> Function<T, R> carried(Function<T, R> next) {
     return next;
   }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * least the term in which the snapshot's entries were committed.
  *
  * @param snapshot the snapshot, or null if the sender has none that is recent enough. A descriptor
- *     without state means that the snapshot is still being written
- * @param bytes the part, which is shared and not copied. If the part is empty although the snapshot
- *     is not, the sender cannot read the snapshot
+ *     that names no file means that the snapshot is still being written
+ * @param bytes the part, which is shared and not copied. An empty part of a non-empty snapshot
+ *     means that the sender cannot read the snapshot
  * @param checksum CRC-32C of {@code bytes}
  */
 @InternalApi

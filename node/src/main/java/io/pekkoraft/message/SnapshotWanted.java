@@ -5,14 +5,15 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a member for a part of a snapshot. While the transfer lasts, the receiver also keeps that
- * snapshot and the log entries after it.
+ * Asks a member for a part of a snapshot. While the transfer lasts, that member keeps the snapshot
+ * and the log entries after it.
  *
  * @param index the index that the snapshot must cover
- * @param snapshot the snapshot as its owner describes it, or null for any suitable snapshot
+ * @param snapshot the descriptor that the asked member has sent for its snapshot, or null for any
+ *     suitable snapshot
  * @param offset the offset of the requested part
- * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot elsewhere
- *     and asks only for the log to be kept
+ * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot from a
+ *     third member and only asks the receiver to keep its log entries
  */
 @InternalApi
 public record SnapshotWanted(

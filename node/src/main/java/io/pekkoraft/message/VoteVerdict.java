@@ -3,15 +3,17 @@ package io.pekkoraft.message;
 import io.pekkoraft.annotation.StableApi;
 
 /**
- * Says whether a vote or pre-vote is granted, and if not, why. The code is part of the wire format.
+ * Says whether a vote or pre-vote is granted, and if not, why. The numeric code of each verdict is
+ * part of the wire format.
  */
 @StableApi
 public enum VoteVerdict {
   GRANT(0),
   /**
    * Refused because of leader stickiness: the voter heard from a leader, or started, less than an
-   * election timeout ago (thesis 4.2.3 and 9.6). A restarted voter also gives this verdict until
-   * the candidate has answered its check for a stale disk.
+   * election timeout ago (thesis 4.2.3 and 9.6). After a restart, a voter asks the other members
+   * what it had acknowledged, to find out whether its disk is an old copy. It also gives this
+   * verdict until the candidate has answered that question.
    */
   HOLD_OFF(1),
   /** Refused because the requested term is over (Raft 5.1). */

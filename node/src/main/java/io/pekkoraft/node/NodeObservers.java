@@ -56,7 +56,8 @@ public final class NodeObservers extends Setup {
   /**
    * Combines the given observer with those that are registered in the actor system.
    *
-   * @param starter the observer of the code that starts the member, which is notified first
+   * @param starter the observer that is supplied by the code that starts the member. This observer
+   *     is notified first
    */
   @InternalApi
   public static NodeObserver of(
@@ -89,7 +90,7 @@ public final class NodeObservers extends Setup {
 
   /**
    * Marks a group that may start before the application can add an observer. {@link #add} then also
-   * applies to its running member.
+   * adds observers to this group's member if it is already running.
    */
   @InternalApi
   public static void startsEarly(ActorSystem<?> system, String group) {

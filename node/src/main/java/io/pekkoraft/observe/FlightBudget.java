@@ -1,10 +1,11 @@
 package io.pekkoraft.observe;
 
 /**
- * The heap that the flight recorders of a process share. Up to four members keep full records,
- * which take about 3 MiB together. Each time the number of members doubles, the size of each record
- * is halved, down to a minimum. Each member has its own share, because in a common buffer a busy
- * group would evict the lines of the others. Thread-safe.
+ * Divides a heap budget among the {@link FlightRecorder}s of a process. With up to four members,
+ * each keeps a record of the full size, and these records take about 3 MiB together. Each time the
+ * number of members doubles, the size of each record is halved, down to a minimum. Each member has
+ * its own share, because in a common buffer a busy group would evict the lines of the others.
+ * Thread-safe.
  */
 public final class FlightBudget {
   private static final int FULL_RECORDS = 4;
@@ -30,7 +31,7 @@ public final class FlightBudget {
     halvings = Integer.SIZE - Integer.numberOfLeadingZeros((members - 1) / FULL_RECORDS);
   }
 
-  /** Returns the current line limit for a buffer that holds {@code full} lines in a full record. */
+  /** Returns how many lines a buffer may hold now, if its full size is {@code full} lines. */
   int lines(int full) {
     return Math.max(FEWEST_LINES, full >> halvings);
   }

@@ -50,7 +50,8 @@ public record FlightRecord(
    * @param kind the name of the message's class
    * @param index the log index that the message refers to, or 0 if there is none
    * @param number distinguishes the message from others of its kind
-   * @param detail a verdict, or the number of entries
+   * @param detail a value that depends on the kind, such as the code of a vote's verdict or the
+   *     number of entries
    * @param commitIndex the commit index of the recording member
    */
   public record Message(
@@ -65,7 +66,9 @@ public record FlightRecord(
       long commitIndex)
       implements Line {}
 
-  /** A decision or observation of the member, with its role and term afterwards. */
+  /**
+   * A decision or observation of the member, with the role and term that the member had after it.
+   */
   public record Decision(long atNanos, Role role, long term, String what) implements Line {}
 
   /** Returns the text form, which has one line per event and is read by {@link #parse}. */

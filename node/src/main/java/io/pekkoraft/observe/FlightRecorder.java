@@ -27,12 +27,15 @@ public final class FlightRecorder {
   private static final int DECISIONS = 1000;
   private static final Way[] WAYS = {Way.SENT, Way.HEARD, Way.REFUSED};
 
-  /** The maximum number of peers. Further peers are recorded under the name of the last one. */
+  /**
+   * The maximum number of peers. Any further peer is recorded under the name of the last peer that
+   * fitted.
+   */
   private static final int PEERS = 256;
 
   /**
-   * @param number the sequence number of the line. While {@code read} sorts the lines, it is their
-   *     age instead: the number of events recorded since
+   * @param number the sequence number of the line. In the copies that {@code read} sorts, it is the
+   *     line's age instead, counted in recorded events
    */
   private record Kept(int number, Line line) {}
 
@@ -93,7 +96,7 @@ public final class FlightRecorder {
     this(time, group, self, new FlightBudget());
   }
 
-  /** Creates a recorder that shares a budget with those of other members. */
+  /** Creates a recorder that shares a budget with the recorders of other members. */
   public FlightRecorder(TimeAndChance time, GroupIdentity group, NodeId self, FlightBudget budget) {
     this.budget = budget;
     this.time = time;

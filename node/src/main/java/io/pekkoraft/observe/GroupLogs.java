@@ -26,9 +26,10 @@ import org.slf4j.event.Level;
 
 /**
  * Keeps the log output readable when the same thing happens to many groups at once. In each period,
- * the first few groups log as usual. The lines of the others are lowered to DEBUG, and one line
- * counts them at the end of the period. Each level has its own limit, so routine lines never hide
- * an error. A line with a stack trace is never lowered. Safe to use from any thread.
+ * the first few groups log as usual. The lines of the others are lowered to DEBUG, and a summary at
+ * the end of the period says how many lines were lowered. Each level has its own limit, so routine
+ * lines never hide an error. A line with a stack trace is never lowered. Safe to use from any
+ * thread.
  */
 public final class GroupLogs implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
@@ -81,7 +82,8 @@ public final class GroupLogs implements Extension {
   /**
    * Returns how many groups may log at one level in a period.
    *
-   * @throws ConfigException naming the key, if it is of another type or out of range
+   * @throws ConfigException if the setting has the wrong type or is out of range. The message names
+   *     the setting
    */
   public static int limit(Config config) {
     int limit = config.getString(LIMIT).equals("off") ? Integer.MAX_VALUE : config.getInt(LIMIT);

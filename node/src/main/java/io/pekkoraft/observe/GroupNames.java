@@ -11,7 +11,7 @@ public final class GroupNames {
 
   private GroupNames() {}
 
-  /** Joins the first names with commas, and counts the rest. */
+  /** Joins the first {@link #FEW} names with commas, and appends how many more there are. */
   public static String brief(Collection<String> names) {
     String first = names.stream().limit(FEW).collect(Collectors.joining(", "));
     return names.size() <= FEW ? first : first + " and " + (names.size() - FEW) + " more";

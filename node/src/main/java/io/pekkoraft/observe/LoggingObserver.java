@@ -69,7 +69,8 @@ public final class LoggingObserver implements NodeObserver {
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     recorder.becomes(to, term);
     report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
-    // A restore or recovery runs while the node is stopped, so its first term is its first trace.
+    // A restore or recovery runs while the node is stopped, so it cannot be logged here when it
+    // happens. It is recognized later, by the number of the first term that follows it.
     if (to == RaftStatus.Role.LEADER && term > 1 && term % GroupIdentity.TERMS == 1) {
       report(Level.INFO, "leads the group for the first time since it was restored or recovered");
     }
@@ -119,7 +120,7 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     LOG.debug(
-        "{}: dropped {} of {}: {}",
+        "{}: dropped {} from {}: {}",
         name,
         message.getClass().getSimpleName(),
         header.from(),
@@ -174,7 +175,10 @@ public final class LoggingObserver implements NodeObserver {
     report(Level.INFO, "has resumed applying, from the state at entry " + index);
   }
 
-  /** Logs the stack trace of an expected failure only at DEBUG, as its message has the remedy. */
+  /**
+   * Logs the stack trace of an expected failure only at DEBUG, because the failure's message
+   * already tells the operator what to do.
+   */
   @Override
   public void failed(String reason, Throwable cause) {
     boolean isExpected =

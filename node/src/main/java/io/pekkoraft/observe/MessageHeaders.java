@@ -33,8 +33,8 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 
 /**
- * Extracts the fields of a {@link FlightRecord.Message} from a peer message. It runs for every
- * message, so it stores them in its own fields instead of allocating an object.
+ * Extracts the fields of a {@link FlightRecord.Message} from a peer message. This class runs for
+ * every message, so it stores the values in its own fields instead of allocating an object.
  */
 final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   private static final int ABOUT_DUPLICATES = 15;

@@ -21,8 +21,9 @@ public final class StatusTexts {
   }
 
   /**
-   * Returns one line about the replication progress of each other member, and one about a version
-   * that is held back.
+   * Returns a line for each of the other members, which describes its replication progress. A
+   * further line is added if all members support the next version of the state machine but that
+   * version is not in force yet.
    */
   public static List<String> members(RaftStatus status) {
     Stream<String> others =

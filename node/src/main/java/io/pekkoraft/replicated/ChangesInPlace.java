@@ -4,8 +4,9 @@ import java.util.IdentityHashMap;
 
 /**
  * Detects whether handlers change a part of the state in place. Some differences between the state
- * and its deserialized copy are harmless unless they do. For example, a {@code TreeMap} that is
- * read back as a {@code LinkedHashMap} has the right order until a key is added to it.
+ * and its deserialized copy matter only if a handler makes such a change. For example, a {@code
+ * TreeMap} that is read back as a {@code LinkedHashMap} has the right order until a key is added to
+ * it.
  */
 final class ChangesInPlace {
   private record Seen(int content, boolean hasChanged) {}

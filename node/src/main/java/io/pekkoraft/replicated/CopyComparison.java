@@ -29,8 +29,8 @@ import scala.Product;
 /**
  * Walks through a state and the copy that its serializer has read back, and describes each
  * difference that a deterministic handler could notice. It reports some differences that {@code
- * equals} ignores, such as a lost iteration order. It ignores some that affect the serialized
- * bytes, such as the order of a {@code HashSet}.
+ * equals} ignores, such as a lost iteration order. Conversely, it ignores some differences that
+ * affect the serialized bytes, such as the order of a {@code HashSet}.
  *
  * <p>The descriptions name fields and classes. They never contain keys or values of the state.
  */
@@ -156,8 +156,8 @@ final class CopyComparison {
       compareParts(value, copy, place);
     } else if ((changes.areAllInPlace() && !place.isInRecord())
         || changes.hasChanged(value, ValueClass.shallowHash(value))) {
-      // Records and copy-on-write states often share objects that are never modified. Sharing is
-      // therefore reported there only after the object has changed.
+      // Records and copy-on-write states often share objects that are never modified. In such
+      // records and states, a shared object is therefore reported only after it has changed.
       differs(
           place,
           "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),
@@ -177,7 +177,8 @@ final class CopyComparison {
     } else if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
       compareOrder(one, other, one.keySet(), other.keySet(), place);
       Place values = place.at("[*]");
-      if (areEqualInOrder(one.keySet(), other.keySet())) { // the usual case needs no table
+      if (areEqualInOrder(
+          one.keySet(), other.keySet())) { // the usual case, which needs no lookup by key
         compareInOrder(one.keySet(), other.keySet(), place, place.at("{*}"));
         compareInOrder(one.values(), other.values(), place, values);
       } else {
@@ -200,7 +201,10 @@ final class CopyComparison {
     }
   }
 
-  /** Compares the elements of a Scala product. Its other fields are mostly lazy values. */
+  /**
+   * Compares the elements of a Scala {@code Product}, such as a case class. Its other fields are
+   * skipped, because they are mostly lazy values.
+   */
   private void compareElements(Product value, Product copy, Place place) {
     for (int i = 0; i < value.productArity(); i++) {
       compare(
@@ -259,8 +263,9 @@ final class CopyComparison {
   }
 
   /**
-   * Matches each key with its copy, and passes both of their values to the consumer. If exactly one
-   * key on each side has no match, those two are compared, to find the field in which they differ.
+   * Matches each key with its copy, and passes the original value and the copied value to the
+   * consumer. If exactly one key on each side has no match, those two are compared, to find the
+   * field in which they differ.
    */
   private void pair(
       Map<?, ?> value,

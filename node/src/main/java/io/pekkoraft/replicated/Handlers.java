@@ -45,11 +45,12 @@ public final class Handlers<S> {
    * <p>To refuse a command, throw an {@link IllegalArgumentException} or an {@link
    * IllegalStateException}. The caller is told that nothing was done, so a handler that changes the
    * state in place must refuse before its first change. Any other exception counts as a bug: it is
-   * logged, changes in place remain, and the caller is told that the command may be done.
+   * logged, any changes that the handler has made in place remain, and the caller is told that the
+   * command may have taken effect.
    *
-   * <p>A failure that may not occur on other members stops this member instead, so that it does not
-   * diverge. That is an {@link Error}, a missing class, an interrupt, or a {@link
-   * ClassCastException} after the state was read from a snapshot.
+   * <p>Some failures might occur on only one member. They stop that member instead, so that its
+   * state does not diverge. These failures are an {@link Error}, a missing class, an interrupt, and
+   * a {@link ClassCastException} after the state was read from a snapshot.
    *
    * @throws IllegalArgumentException if the class has a handler in this version already
    */
@@ -84,8 +85,8 @@ public final class Handlers<S> {
    *
    * <p>The group switches to a version when all members support it, and all members switch at the
    * same log entry. Until then, existing commands use their earlier handlers. A new command waits
-   * for the switch, and fails if its timeout ends first. A command counts as new if its class gets
-   * its first handler in this version, even if an earlier handler matches one of its interfaces.
+   * for the switch, and fails if it times out first. A command counts as new if its class gets its
+   * first handler in this version, even if an earlier handler matches one of its interfaces.
    *
    * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
    * new group starts with the newest version that all its members support.

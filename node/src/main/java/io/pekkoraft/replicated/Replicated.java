@@ -76,7 +76,8 @@ public abstract class Replicated<S> {
 
   /**
    * Returns the state before the first command. It must be the same on all members and in all
-   * versions of the application, because a member without a snapshot applies the whole log to it.
+   * versions of the application, because a member without a snapshot rebuilds its state by applying
+   * the whole log to this one.
    */
   protected abstract S emptyState();
 

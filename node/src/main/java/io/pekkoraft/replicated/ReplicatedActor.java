@@ -34,8 +34,9 @@ import org.apache.pekko.annotation.DoNotInherit;
  * }</pre>
  *
  * <p>Each request gets one reply, within the {@linkplain ReplicatedRef#timeout timeout of the
- * handle}. An error is always a {@link RaftRequestException}. Give the ask a longer timeout,
- * because a timeout of the ask does not tell whether the command may be done.
+ * handle}. An error is always a {@link RaftRequestException}. Give the ask a longer timeout than
+ * the handle. If the ask times out first, you cannot tell whether the command may have taken
+ * effect.
  *
  * <p>The actor accepts requests only from its own process, because a remote message could be lost.
  * In a process without a member, spawn the actor with the handle from {@code PekkoRaft.connect}.
@@ -55,8 +56,8 @@ public final class ReplicatedActor {
    *
    * <p>Up to {@code pekko-raft.max-requests} requests wait for their turn, and further ones are
    * {@code Overloaded}. A request that has waited for more than half of its timeout is {@code
-   * TimedOut}, and those that wait when the actor stops are {@code Rejected}. None of these takes
-   * effect.
+   * TimedOut}, and requests that are still waiting when the actor stops are {@code Rejected}. A
+   * request with one of these three outcomes never takes effect.
    */
   public static <S> Behavior<ReplicatedRequest<S>> create(ReplicatedRef<S> ref) {
     Objects.requireNonNull(ref, "ref");
@@ -64,9 +65,9 @@ public final class ReplicatedActor {
   }
 
   /**
-   * Passes each request on at once, so that many share a round trip and a flush of the disks.
-   * Requests that are outstanding together take effect and are answered in any order, even if they
-   * have the same sender.
+   * Passes each request on at once, so that many requests share a round trip and a flush of the
+   * disks. Requests that are outstanding together take effect and are answered in any order, even
+   * if they have the same sender.
    */
   public static <S> Behavior<ReplicatedRequest<S>> createUnordered(ReplicatedRef<S> ref) {
     Objects.requireNonNull(ref, "ref");
@@ -84,8 +85,8 @@ public final class ReplicatedActor {
   private record Waiting<S>(ReplicatedRequest<S> request, long sinceNanos) {}
 
   /**
-   * Sends one request at a time. Waiting requests need no timer: all have the same timeout, so each
-   * one ends before the deadlines of those that wait behind it.
+   * Sends one request at a time. The waiting requests need no timer. All requests have the same
+   * timeout, so the request in progress ends before the deadline of any request behind it.
    */
   private static final class InOrder<S> extends AbstractBehavior<Object> {
     private static final Outcome OVERLOADED = new Outcome.Overloaded(Duration.ofMillis(100));
@@ -133,8 +134,8 @@ public final class ReplicatedActor {
         Waiting<S> next = waiting.remove();
         Duration waited = Duration.ofNanos(time.monotonicNanos() - next.sinceNanos());
         Duration left = ref.timeout().minus(waited);
-        // Under overload, each command would otherwise be sent just before its deadline, and end
-        // with an unknown outcome.
+        // Refuse a request that has used over half of its timeout. Under overload, each command
+        // would otherwise be sent just before its deadline, and end with an unknown outcome.
         if (waited.compareTo(left) > 0) {
           next.request().refuse(ref, new Outcome.TimedOut(waited));
         } else {

@@ -139,7 +139,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     RaftRequestException failure =
         failure(type, new Outcome.Rejected(String.valueOf(e.getMessage())));
     failure.initCause(e.getCause());
-    // The copy wraps it in a CompletionException, as all other failures are.
+    // copy() wraps the failure in a CompletionException, so that it looks like all other failures.
     return CompletableFuture.<R>failedFuture(failure).copy();
   }
 
@@ -147,7 +147,10 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     return failure(type, name, why);
   }
 
-  /** An anonymous class, such as that of a Scala enum case, has no simple name. */
+  /**
+   * Creates the exception for a failed request. It uses the full name of an anonymous class, such
+   * as that of a Scala enum case, because such a class has no simple name.
+   */
   static RaftRequestException failure(Class<?> type, String name, Outcome why) {
     String request = type.isAnonymousClass() ? type.getName() : type.getSimpleName();
     return new RaftRequestException(request + " to '" + name + "'", why);

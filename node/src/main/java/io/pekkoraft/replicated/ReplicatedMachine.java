@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * command is applied. So the state may be mutable.
  *
  * <p>A deterministic failure ends only that command. A failure that may be specific to this process
- * is rethrown, so that this member stops applying instead of diverging. Unlike in {@link
- * io.pekkoraft.api.TypedStateMachine}, an unreadable command stops the member too: the sender could
- * deserialize it, so this member must have different code.
+ * is rethrown, so that this member stops applying instead of diverging. An unreadable command also
+ * stops the member, unlike in {@link io.pekkoraft.api.TypedStateMachine}. The sender was able to
+ * deserialize that command, so this member must have different code.
  */
 final class ReplicatedMachine<S>
     implements StateMachine, VaryingResults, SessionUsage, CheckedState {
@@ -48,7 +48,10 @@ final class ReplicatedMachine<S>
 
   private static final int SNAPSHOT_FORMAT = 0xE1;
 
-  /** In a test, a state of n times this size is checked at every n-th command. */
+  /**
+   * In a test, a large state is checked less often. If its serialized size is n times this value,
+   * about every n-th command is checked.
+   */
   private static final int STRICT_BYTES = 16 * 1024;
 
   private final String name;
@@ -65,7 +68,10 @@ final class ReplicatedMachine<S>
   private S state;
   private int version = 1;
 
-  /** Whether a command of this API has been applied. The flag is replicated with the state. */
+  /**
+   * Whether the group has applied a command that was written for a replicated state, and not for
+   * the byte API. The flag is replicated with the state.
+   */
   private boolean isInUse;
 
   private boolean hasManyKeys;
@@ -155,7 +161,7 @@ final class ReplicatedMachine<S>
     }
     isInUse = true;
     if (needed < 1) {
-      return ReplyLayout.refused("these bytes are no command of a replicated state");
+      return ReplyLayout.refused("these bytes are not a command of a replicated state");
     }
     if (needed > version) {
       return tooEarly(needed);
@@ -183,8 +189,8 @@ final class ReplicatedMachine<S>
       changed(command, false);
       if (!isRefusal(e)) {
         return ReplyLayout.noReply(
-            "its handler failed, and only its changes in place remain. To refuse a command, throw"
-                + " an IllegalArgumentException. The handler threw "
+            "its handler failed, and only the changes that it made in place remain. To refuse a"
+                + " command, throw an IllegalArgumentException. The handler threw "
                 + e);
       }
       requireUnchanged(before, command, e);
@@ -241,7 +247,7 @@ final class ReplicatedMachine<S>
   private static RuntimeException differsFromSender(String what, @Nullable Throwable cause) {
     return new IllegalStateException(
         "This member lacks code or configuration that the sender of a command had. Restart it with"
-            + " them, and add new commands after Handlers.fromVersion. Here "
+            + " them, and add new commands after Handlers.fromVersion. On this member, "
             + what,
         cause);
   }
@@ -263,7 +269,7 @@ final class ReplicatedMachine<S>
       throw new IllegalStateException(
           "The handler of "
               + command.getClass().getName()
-              + " changed the state in place and then threw, so its caller would be told wrongly"
+              + " changed the state in place and then threw, so its caller would be wrongly told"
               + " that nothing was done. Check the command before the first change.",
           thrown);
     }
@@ -306,7 +312,7 @@ final class ReplicatedMachine<S>
       return needed > version ? tooEarly(needed) : reply(version);
     }
     if (!RequestLayout.isQuery(bytes)) {
-      return ReplyLayout.refused("these bytes are no query of a replicated state");
+      return ReplyLayout.refused("these bytes are not a query of a replicated state");
     }
     Object query;
     try {
@@ -348,7 +354,10 @@ final class ReplicatedMachine<S>
     serialized().writeTo(to);
   }
 
-  /** Serializes the state and verifies that it is readable, since the log is then truncated. */
+  /**
+   * Serializes the state and verifies that it is readable, because the log entries that could
+   * rebuild it are deleted after the snapshot.
+   */
   private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {

@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * Sends commands and queries to a {@link Replicated} state. It is safe to use from any thread, so
- * create one for each process and share it.
+ * create one handle for each process and share it.
  *
  * <pre>{@code
  * ReplicatedRef<Accounts> bank = PekkoRaft.get(system).start(new Bank());
@@ -21,8 +21,8 @@ import org.apache.pekko.annotation.DoNotInherit;
  *     .thenAccept(System.out::println);
  * }</pre>
  *
- * <p>A request waits for a leader, and ends by its timeout, which is {@code
- * pekko-raft.request-timeout} by default. If it gets no reply, its stage fails with a {@link
+ * <p>A request waits for a leader if necessary. It ends at the latest after its timeout, which is
+ * {@code pekko-raft.request-timeout} by default. If it gets no reply, its stage fails with a {@link
  * RaftRequestException}, which says whether the command {@linkplain RaftRequestException#mayBeDone
  * may be done}. Callbacks of the stages may block, as {@link RaftClient} describes.
  *
@@ -43,8 +43,9 @@ public interface ReplicatedRef<S> extends AutoCloseable {
 
   /**
    * Like {@link #ask}, but the command takes effect once for each key, even if another process asks
-   * again. Each call gets the first reply. That includes a refusal by the handler. A call that
-   * fails says nothing about earlier calls, so repeat it with the same key.
+   * again. Every call with that key gets the reply to the first call, even if that reply was a
+   * refusal by the handler. If a call fails, an earlier call may still have taken effect, so repeat
+   * the call with the same key.
    *
    * <p>A call with a known key but different serialized bytes is not applied, and fails with an
    * unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code
@@ -59,7 +60,7 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    */
   <R> CompletionStage<R> askOnce(String key, Duration remembered, Command<R> command);
 
-  /** Answers a query from a state that includes every command that was confirmed before. */
+  /** Answers a query from a state that includes every command confirmed before this call. */
   default <R> CompletionStage<R> read(Query<R> query) {
     return read(query, ReadConsistency.linearizable());
   }
@@ -67,7 +68,7 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   /** Answers a query from a state that is as recent as the given consistency demands. */
   <R> CompletionStage<R> read(Query<R> query, ReadConsistency consistency);
 
-  /** Returns a copy of the whole state, which includes every command that was confirmed before. */
+  /** Returns a copy of the whole state, which includes every command confirmed before this call. */
   default CompletionStage<S> state() {
     return state(ReadConsistency.linearizable());
   }

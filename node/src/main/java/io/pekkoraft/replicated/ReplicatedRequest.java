@@ -17,8 +17,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * The message of a {@link ReplicatedActor}: a command or a query, and the actor that gets the
- * reply. The compiler checks that this actor accepts the type of the reply.
+ * The message of a {@link ReplicatedActor}: a command or a query, and the actor {@code replyTo}
+ * that gets the reply. The compiler checks that {@code replyTo} accepts the type of the reply.
  *
  * <pre>{@code
  * ActorRef<StatusReply<Long>> replyTo = ...;
@@ -84,7 +84,8 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
   /**
    * Like {@link #commandOnce}, for a state that {@link Replicated#of} has defined.
    *
-   * @throws IllegalArgumentException as {@link #valueCommand}
+   * @throws IllegalArgumentException if the command is a {@link Command}, which declares its own
+   *     reply type
    */
   public static <S> ReplicatedRequest<S> valueCommandOnce(
       String key, Duration remembered, Object command, ActorRef<StatusReply<S>> replyTo) {
@@ -97,7 +98,7 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
         replyTo);
   }
 
-  /** Answers a query from a state that includes every command that was confirmed before. */
+  /** Answers a query from a state that includes every command confirmed before the request. */
   public static <S, R> ReplicatedRequest<S> query(
       Query<R> query, ActorRef<StatusReply<R>> replyTo) {
     return query(query, ReadConsistency.linearizable(), replyTo);
@@ -111,7 +112,7 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
     return new ReplicatedRequest<>(type, false, ref -> ref.read(query, consistency), replyTo);
   }
 
-  /** Replies with the whole state, which includes every command that was confirmed before. */
+  /** Replies with the whole state, which includes every command confirmed before the request. */
   public static <S> ReplicatedRequest<S> state(ActorRef<StatusReply<S>> replyTo) {
     return state(ReadConsistency.linearizable(), replyTo);
   }
@@ -186,7 +187,10 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
     return ReplicatedHandle.failure(type, ref.name(), why);
   }
 
-  /** Names only the class of the command or query, because dead letters are logged. */
+  /**
+   * Names only the class of the command or query, so that its content does not appear when a dead
+   * letter is logged.
+   */
   @Override
   public String toString() {
     return "ReplicatedRequest[" + type.getName() + "]";

@@ -30,8 +30,8 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
   }
 
   /**
-   * Returns this definition with another function from the given version on, for a rolling upgrade;
-   * see {@link Handlers#fromVersion}.
+   * Returns a copy of this definition that uses a new handler from the given version on. This is
+   * meant for a rolling upgrade; see {@link Handlers#fromVersion}.
    *
    * @param version 2 in the first call. In each further call, the same number or the next one
    * @param commandType the type of all commands, or the class of a new or changed command

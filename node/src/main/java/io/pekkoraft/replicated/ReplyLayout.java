@@ -69,9 +69,9 @@ final class ReplyLayout {
 
   /**
    * Returns the hash by which members compare replies. It ignores the order of the bytes, because
-   * serializers write equal sets and maps in different orders. For a failure, only its kind counts,
-   * because the text comes from an exception. The same holds for a value that some member may have
-   * compressed.
+   * serializers write equal sets and maps in different orders. For a failure, only the kind of
+   * reply is hashed, because the text comes from an exception and may differ between members. A
+   * value that some member may have compressed is also left out of the hash.
    */
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {

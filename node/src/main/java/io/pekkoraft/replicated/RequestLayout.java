@@ -14,7 +14,9 @@ final class RequestLayout {
 
   private RequestLayout() {}
 
-  /** Returns whether this is the no-op command that clients up to 0.3.0 propose. */
+  /**
+   * Returns whether this is the no-op command that clients of release 0.3.0 and earlier propose.
+   */
   static boolean isProbe(byte[] command) {
     return command.length == 1 && command[0] == PROBE;
   }

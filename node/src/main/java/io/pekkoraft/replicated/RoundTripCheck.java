@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Serializes the state, reads it back, and records how the copy differs. Every snapshot goes
  * through this check, so a difference is reported before any member can restore that snapshot. The
- * empty state needs no check, because all members begin with a copy of it.
+ * empty state needs no check, because every member begins with a deserialized copy of it.
  *
- * <p>A difference is only reported, because the handlers may not depend on it. Stopping the member
- * would stop all members at once, and refusing the snapshot would let their logs fill up.
+ * <p>A difference is only reported, because it might not affect the handlers. If it stopped the
+ * member, all members would stop at once, and refusing the snapshot would let their logs fill up.
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
@@ -78,7 +78,10 @@ final class RoundTripCheck {
     }
   }
 
-  /** As {@link SerializedValues#writeReadable}. */
+  /**
+   * Serializes the state like {@link SerializedValues#writeReadable}, and records how the copy
+   * differs.
+   */
   byte[] write(Object state) {
     List<Object> copy = new ArrayList<>(1);
     try {
@@ -98,7 +101,8 @@ final class RoundTripCheck {
     try {
       Set<String> found = CopyComparison.differences(state, copy, changes);
       if (!found.isEmpty()) {
-        // Ignore parts that also differ between two copies, because they are compared by identity.
+        // Ignore differences that also appear between two copies. They come from objects whose
+        // equals compares identity, and not from the serializer.
         Object second = values.read(STATE, bytes);
         found.removeAll(CopyComparison.differences(copy, second, new ChangesInPlace()));
       }

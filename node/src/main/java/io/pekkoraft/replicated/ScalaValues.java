@@ -8,18 +8,18 @@ import scala.collection.SortedOps;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Helps to compare Scala's values with their copies. The {@code equals} of its collections is too
- * lenient: it treats a {@code Long} and an {@code Integer} as equal, although a handler that
- * unboxes the wrong one fails.
+ * Helps to compare Scala's values with their copies. The {@code equals} method of Scala's
+ * collections is too lenient: it treats a {@code Long} and an {@code Integer} as equal, although a
+ * handler that unboxes the wrong one fails.
  */
 final class ScalaValues {
 
   private ScalaValues() {}
 
   /**
-   * Returns whether the value is a Scala 3 enum case without fields, which is a product of an
-   * anonymous class. A pattern matches only the original instance, but a serializer may create
-   * another.
+   * Returns whether the value is a Scala 3 enum case without fields, which is compiled to an
+   * anonymous class that implements {@code Product}. Pattern matching recognizes only the original
+   * instance, but a serializer may create a second one.
    */
   static boolean isSingletonCase(Object value) {
     return value instanceof Product product

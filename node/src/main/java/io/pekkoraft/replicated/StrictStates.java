@@ -5,7 +5,8 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Makes the replicated states of a test's actor system check their serializer at each command.
+ * A setup for the actor system of a test. With it, each replicated state checks after each command
+ * that it survives serialization.
  *
  * <p>The state is compared with its deserialized copy. This reveals a lost field even if no command
  * of the test depends on that field.

@@ -72,7 +72,10 @@ record ValueClass(
         readable);
   }
 
-  /** Returns whether the field makes its class mutable. Cached hashes and lazy values do not. */
+  /**
+   * Returns whether the field makes its class mutable. A field that holds a cached hash or a lazy
+   * value does not count.
+   */
   private static boolean isVariable(Field field) {
     return (field.getModifiers() & (Modifier.FINAL | Modifier.TRANSIENT)) == 0
         && !field.getName().toLowerCase(Locale.ROOT).contains("hash")
@@ -96,8 +99,8 @@ record ValueClass(
   }
 
   /**
-   * Returns a hash of the object's own fields or elements. Changes inside the objects that they
-   * refer to do not affect it.
+   * Returns a hash of the object's own fields or elements. Changes inside the referenced objects do
+   * not affect the hash.
    */
   static int shallowHash(Object value) {
     List<@Nullable Object> parts = new ArrayList<>();

@@ -11,8 +11,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Holds a command back until the group uses the version that it needs. During an upgrade the group
- * would refuse it, and remember that refusal under the command's idempotency key.
+ * Holds a command back until the group uses the state machine version that the command needs.
+ * During an upgrade, the group would otherwise refuse the command, and remember that refusal under
+ * the command's idempotency key.
  */
 final class VersionWait {
   private final PatientClient client;
@@ -27,7 +28,7 @@ final class VersionWait {
   }
 
   /**
-   * @param send is given the rest of the timeout
+   * @param send sends the command; its argument is the remaining timeout
    */
   CompletionStage<Outcome> thenSend(
       int needed, Duration timeout, Function<Duration, CompletionStage<Outcome>> send) {

@@ -185,7 +185,10 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   @Override
   public Role onProposals(NodeCommand.Proposals proposals) {
     List<ClientRequest> requests = proposals.requests();
-    if (subsystems.applying.stopped() != null) { // The leader does not know why a follower stopped.
+    if (subsystems.applying.stopped()
+        != null) { // A request to skip a command is checked here, because only this member knows
+                   // whether the command was at fault when its state machine stopped. The leader
+                   // cannot know that.
       requests = new ArrayList<>(requests);
       requests.removeIf(subsystems.applying::rejectsSkip);
     }

@@ -60,7 +60,10 @@ public final class Follower extends Role {
     this.reads = new FollowerReads(node, subsystems.reads);
   }
 
-  /** The time spent reading the stored log counts towards the first election timeout. */
+  /**
+   * Creates the first follower after a start. The time spent reading the stored log counts towards
+   * its first election timeout.
+   */
   static Follower afterRecovery(Subsystems subsystems) {
     Follower follower = new Follower(subsystems);
     follower.timer.countRecovery();
@@ -78,7 +81,7 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** Holds the pending reads, so that the next role can retry or refuse them. */
+  /** Sets the pending reads aside, so that the next role can retry or refuse them. */
   @Override
   void leave() {
     applying.handDeferred();
@@ -162,8 +165,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * In a group that is read at followers, a heartbeat follows each commit within a tick of the
-   * scheduler. Entries for which no request waits are applied together when it arrives.
+   * Raises the commit index. In a group whose readers use the followers, the leader sends a
+   * heartbeat within one scheduler tick of each commit. There, entries that no local request waits
+   * for are left until that heartbeat arrives, and are then applied together.
    */
   private void commitAfterAppend(long index) {
     if (node.settings().policy().isReadAtFollowers()
@@ -176,8 +180,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * A follower whose results differ from the leader's applies entries neither early nor late. The
-   * followers can outvote their leader only if they report the same applied index.
+   * Returns true if this member's state machine has produced different results from the leader's.
+   * Such a follower neither commits ahead of the leader nor defers applying. The followers can show
+   * that the leader's result is the wrong one only if they report the same applied index.
    */
   private boolean mustApplyInStep() {
     return subsystems.results.hashes().differs();
@@ -189,7 +194,10 @@ public final class Follower extends Role {
 
   // --- committing before the leader (see FlushNotices)
 
-  /** Keeps the notice, because it usually arrives before this member's own flush has ended. */
+  /**
+   * Handles the leader's notice of how much of its log is on disk. The notice is kept, because it
+   * usually arrives before this member's own flush has ended.
+   */
   Role onFlushNotice(FlushNotice notice) {
     flushNotice = notice;
     commitByNotice();
@@ -202,7 +210,10 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** Commits nothing if this member or its leader has turned out to have a duplicate process. */
+  /**
+   * Commits the entries that are on both the leader's disk and this member's. It commits nothing if
+   * a second process uses the node id of this member or of its leader.
+   */
   private void commitByNotice() {
     FlushNotice notice = flushNotice;
     if (notice == null || notice.index() <= state().commitIndex() || mustApplyInStep()) {
@@ -228,8 +239,9 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() > 0) {
       state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
-    // Commit only if this log reaches the leader's commit index. A missing entry could be an order
-    // to skip an earlier command, which must then not be applied.
+    // Commit only if this log reaches the leader's commit index. Otherwise one of the missing
+    // entries could be an order to skip an earlier command, and this member would apply that
+    // command by mistake.
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }
@@ -343,8 +355,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Wakes the leader, in case it is asleep and its {@code Sleep} message was lost. A pre-vote
-   * request would wake it too.
+   * Wakes the leader, in case it has stopped the heartbeats of an idle group and its {@code Sleep}
+   * message was lost. This is needed only while this member sends no pre-vote request, which would
+   * also wake the leader.
    */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());
@@ -399,8 +412,9 @@ public final class Follower extends Role {
   // --- sleep
 
   /**
-   * Falls asleep, unless a later message from the leader has overtaken the request. A follower that
-   * still needs heartbeats, or would not notice a crash of the leader, wakes the group instead.
+   * Stops expecting heartbeats, unless a later message from the leader has overtaken the {@code
+   * Sleep} message. A follower that still needs heartbeats, or would not notice a crash of the
+   * leader, wakes the group instead.
    */
   void onSleep(NodeId from, Sleep order) {
     if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
@@ -424,7 +438,7 @@ public final class Follower extends Role {
         || subsystems.awaitsStateCheck();
   }
 
-  /** The leader gets a whole election timeout to show that it is alive. */
+  /** After a sleep, the leader gets a whole election timeout to show that it is alive. */
   @Override
   void onWoken() {
     node.contact().resume(node.monotonicNanos(), stickiness.nanos());
@@ -476,7 +490,10 @@ public final class Follower extends Role {
     }
   }
 
-  /** The index that the leader names is committed, so the read need not wait for a heartbeat. */
+  /**
+   * The index in the leader's reply is committed. This member therefore commits up to it at once if
+   * its log matches that far, so that the read need not wait for a heartbeat.
+   */
   void onReadIndexReply(NodeId from, ReadIndexReply reply) {
     if (reply.index() <= node.contact().matchedIndex()) {
       applying.commitTo(reply.index());

@@ -159,7 +159,10 @@ public final class Leader extends Role {
     }
   }
 
-  /** Returns the index of the last entry. */
+  /**
+   * Begins or ends a pause in appending commands, and returns the index of the last entry in the
+   * log.
+   */
   long onHoldWrites(HoldWrites hold) {
     if (hold.begins()) {
       parts.holds.begin(hold.id());
@@ -264,7 +267,10 @@ public final class Leader extends Role {
     return this;
   }
 
-  /** Entries that a state machine's own database already contains are known to be committed. */
+  /**
+   * If the state machine's own store is ahead of the applied log, the leader commits the entries
+   * that the store contains. That is safe because a store contains only committed entries.
+   */
   void onApplied(NodeCommand.Applied applied) {
     if (applied.heldIndex() > 0) {
       subsystems.applying.requireLogOfStore();
@@ -365,7 +371,8 @@ public final class Leader extends Role {
     parts.membership.leave();
     subsystems.autopilot.leave();
     subsystems.compaction.followerCatchesUp(false);
-    // Followers may still refuse votes because of leader stickiness. This member must do the same.
+    // The followers may still refuse other candidates, because they heard this leader recently
+    // (leader stickiness). This member must refuse those candidates too.
     node.contact()
         .led(
             node.self(),
@@ -394,8 +401,8 @@ public final class Leader extends Role {
 
   /**
    * A leader refuses all votes until it steps down (thesis 4.2.3), even if it has heard no follower
-   * recently. After a pause of its process, their replies may simply be queued behind the vote
-   * request.
+   * recently. After a pause of its process, the followers' replies may simply be queued behind the
+   * vote request.
    */
   @Override
   boolean permitsVoteFor(NodeId asker, long nowNanos) {
