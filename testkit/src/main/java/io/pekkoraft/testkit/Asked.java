@@ -18,7 +18,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 public sealed interface Asked {
 
   /**
-   * Asks the state machine to answer these reads. Answer each by calling its {@code complete}
+   * Asks the state machine to answer these reads. Answer each read by calling its {@code complete}
    * method.
    */
   record Query(List<ClientRequest> reads) implements Asked {}

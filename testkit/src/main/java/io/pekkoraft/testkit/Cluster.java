@@ -74,9 +74,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The members are named a, b, c and so on. By default, heartbeats are sent every 100 ms, an
- * election starts after 1 to 2 s, a message takes 1 ms, and a disk write takes less. The invariants
- * of Raft are checked throughout, and a violation ends the run with an {@link InvariantViolation}
- * that names the seed.
+ * election starts after 1 to 2 s, a message takes 1 ms, and a disk write takes less than 1 ms. The
+ * invariants of Raft are checked throughout, and a violation ends the run with an {@link
+ * InvariantViolation} that names the seed.
  *
  * <p>Virtual time passes only in {@link #elapse(Duration)} and in the methods that wait, so nothing
  * happens between your calls. Use a cluster from one thread only.
@@ -84,8 +84,8 @@ import org.jspecify.annotations.Nullable;
 @StableApi
 public final class Cluster extends MessagesInHand {
   /**
-   * The settings of {@link #of(int)} and of the scenarios: a heartbeat every 100 ms and an election
-   * timeout of 1 s.
+   * The settings that {@link #of(int)} and the test kit's scenario files use: a heartbeat every 100
+   * ms and an election timeout of 1 s.
    */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -239,8 +239,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Waits until there is a leader. A leader that has been replaced without noticing it does not
-   * count.
+   * Waits until there is a leader. A former leader that has not yet noticed its replacement does
+   * not count.
    *
    * @return the name of the leader
    */
@@ -265,8 +265,9 @@ public final class Cluster extends MessagesInHand {
           }
           return false;
         });
-    // Wait until a new group has raised its state machine version. That needs all members, so
-    // the group would stay at its first version if the test crashed a member now.
+    // A new group starts at the first version of its state machine, and raises the version once all
+    // members are known to support a newer one. Wait for that, or the group would stay at the first
+    // version if the test crashed a member now.
     SimulatedMember elected = member(leader[0]);
     simulation.await(
         () -> !elected.awaitsVersion(), Duration.ofNanos(elected.electionTimeoutNanos()));
@@ -311,20 +312,20 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Returns a member as a {@link RaftGroup}, for testing application code that takes one. Any
-   * thread may call its methods. The requests are processed and answered while this cluster's
-   * thread lets time pass or is inside {@link #serving}. The handle survives crashes: while the
-   * member is down, requests end at their timeouts.
+   * Returns a member as a {@link RaftGroup}, for testing application code that needs a {@code
+   * RaftGroup}. Any thread may call its methods. The requests are processed and answered while this
+   * cluster's thread lets time pass or is inside {@link #serving}. The returned object stays valid
+   * when the member crashes: while the member is down, requests end at their timeouts.
    */
   public RaftGroup group(String name) {
     return new SimulatedGroup(simulation, member(name), requests);
   }
 
   /**
-   * Runs code that waits for other threads, such as a test probe that waits for an actor, and
-   * meanwhile serves the requests that those threads make to {@link #group}. Virtual time passes
-   * only while a request is pending, so sequential requests from one thread give the same run each
-   * time.
+   * Runs code that waits for other threads, such as a test probe that waits for an actor.
+   * Meanwhile, this method serves the requests that those threads make to {@link #group}. Virtual
+   * time passes only while a request is pending, so sequential requests from one thread give the
+   * same run each time.
    *
    * @param blocking the code, which runs on a thread of its own and must not use this cluster
    * @return the result of the code
@@ -347,7 +348,9 @@ public final class Cluster extends MessagesInHand {
     return new TypedClient<>(this, toBytes, done -> toResult.apply(done.result()));
   }
 
-  /** Returns a client for a {@link TypedStateMachine} that uses the same codecs. */
+  /**
+   * Returns a client for a {@link TypedStateMachine}. Pass the codecs that the state machine uses.
+   */
   public <C, A> TypedClient<C, A> client(Codecs<C, ?, A> codecs) {
     return new TypedClient<>(this, codecs.commands()::toBytes, codecs::answer);
   }
@@ -417,15 +420,16 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Returns the handle that an application has on a member. Its requests make progress while
-   * virtual time passes, for example in {@link #await(CompletionStage)}. The handle outlives
-   * crashes of the member. Use it only in the test's thread. For an actor, create a handle with
-   * {@link Replicated#ref} and {@link #group}.
+   * Returns the handle through which an application on the given member would send its requests.
+   * Those requests make progress while virtual time passes, for example in {@link
+   * #await(CompletionStage)}. The handle outlives crashes of the member. Use it only in the test's
+   * thread. For an actor, create a handle with {@link Replicated#ref} and {@link #group}.
    *
-   * @param definition gives the handle its type. Its class and name must match the kit's definition
+   * @param definition gives the handle its type. Its class and name must match those of the
+   *     definition that this cluster runs
    * @throws IllegalStateException if this cluster runs another definition, or none
    */
-  @SuppressWarnings("unchecked") // the definitions are of one class
+  @SuppressWarnings("unchecked") // both definitions have the same class
   public <S> ReplicatedRef<S> ref(String member, Replicated<S> definition) {
     Replicated<?> running = replicated().definition();
     if (running.getClass() != definition.getClass() || !running.name().equals(definition.name())) {
@@ -488,8 +492,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Requests a membership change through a member, and returns at once. The change is conditional:
-   * the group must still have the members that {@link #configuration} returns now.
+   * Requests a membership change through a member, and returns at once. The change is carried out
+   * only if the group still has the members that {@link #configuration} returns at the time of this
+   * call.
    *
    * @param voters the members that should vote after the change
    * @return the operation, which gets its outcome while virtual time passes
@@ -568,8 +573,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Ends all cuts, and removes the rules that delay, drop, duplicate or reorder kinds of messages.
-   * Holds and their messages stay until {@link #releaseAll} or {@link #calm}.
+   * Restores all network links that were cut, and removes the rules that delay, drop, duplicate or
+   * reorder messages. Each {@link Hold} goes on keeping back its messages until {@link #releaseAll}
+   * or {@link #calm} is called.
    */
   public void heal() {
     step("heal");
@@ -621,7 +627,8 @@ public final class Cluster extends MessagesInHand {
    * Restarts a member with another state machine, as in a rolling upgrade or its rollback. All
    * later starts of the member use that state machine too.
    *
-   * @param newStateMachine a supplier as for {@link RaftTestKit#of}
+   * @param newStateMachine creates the state machine, like the supplier that is passed to {@link
+   *     RaftTestKit#of}
    * @throws IllegalStateException if the cluster was not created by a {@link RaftTestKit}
    */
   public void restart(String name, Supplier<? extends StateMachine> newStateMachine) {
@@ -647,11 +654,11 @@ public final class Cluster extends MessagesInHand {
 
   /**
    * Fires a member's election timer now, so that it tries to get elected even if there is a leader.
-   * The other members follow the normal rules: they vote for nobody within one election timeout of
-   * their own start or of hearing from a leader.
+   * The other members follow the normal rules: each refuses to vote for one election timeout after
+   * it has started or has heard from a leader.
    *
    * @throws IllegalStateException if the member has no election timer, because it is the leader or
-   *     does not take part
+   *     does not take part in the group
    */
   public void fireElectionTimer(String name) {
     step("fire the election timer of " + name);
@@ -662,8 +669,7 @@ public final class Cluster extends MessagesInHand {
   // --- disks
 
   /**
-   * Appends entries without a command to the disk of a member that is down, one for each given
-   * term.
+   * Appends one empty entry for each given term to the log of a member that is down.
    *
    * @throws IllegalArgumentException if Raft could not produce the resulting log
    */
@@ -696,7 +702,7 @@ public final class Cluster extends MessagesInHand {
 
   /**
    * Corrupts the newest entry on the disk of a member that is down. The member detects the damage
-   * when it starts, and does not take part from then on.
+   * when it starts, and does not take part in the group from then on.
    *
    * @throws IllegalStateException if the member is running, or has no entry outside a snapshot
    */
@@ -712,7 +718,7 @@ public final class Cluster extends MessagesInHand {
 
   /**
    * Replaces the disk of a member that is down with an empty one. The member has then lost its
-   * votes and acknowledged entries, so it does not take part from then on.
+   * votes and acknowledged entries, so it does not take part in the group from then on.
    *
    * @throws IllegalStateException if the member is running
    */
@@ -758,7 +764,7 @@ public final class Cluster extends MessagesInHand {
 
   /**
    * Makes the member's next write fail. The seed decides whether the data is stored anyway. From
-   * then on the member does not take part until it is {@link #restart restarted}.
+   * then on the member does not take part in the group until it is {@link #restart restarted}.
    */
   public void failNextWrite(String name) {
     step("fail the next write of " + name);
@@ -781,8 +787,8 @@ public final class Cluster extends MessagesInHand {
    * Meanwhile, clients propose the commands of {@link RaftTestKit#commands} through any member.
    * Call {@link #checkRecovery} afterwards to check that the group recovers.
    *
-   * <p>If the time is at least a minute, even seeds first cut off or pause one member after the
-   * other for 15 s.
+   * <p>If {@code time} is at least a minute and the seed is an even number, the run begins with
+   * long outages: one member after the other is cut off or paused for 15 s.
    */
   public void faults(Duration time) {
     injectFaults(time, null);
@@ -807,8 +813,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Ends all faults. This method calls {@link #heal}, ends all holds and delivers their messages,
-   * starts or resumes all members, and lets their disks and state machines answer at once.
+   * Ends all faults. This method calls {@link #heal}, delivers all held messages and stops holding
+   * new ones, and starts or resumes all members. It also unblocks their disks and state machines,
+   * and restores their normal speed.
    */
   public void calm() {
     releaseAll();
@@ -860,12 +867,17 @@ public final class Cluster extends MessagesInHand {
     return simulation.invariants().appliedIndex(member(name));
   }
 
-  /** Allows the member to fail or raise an alarm from now on without failing the test. */
+  /**
+   * From now on, the test does not fail if this member fails or raises one of its {@link #alarms}.
+   */
   public void expectAlarm(String name) {
     simulation.invariants().expectFailure(member(name));
   }
 
-  /** Returns the alarms that the member has raised, which are problems that need an operator. */
+  /**
+   * Returns the alarms that the member has raised. An alarm reports a problem that needs an
+   * operator.
+   */
   public List<String> alarms(String name) {
     return simulation.invariants().alarms(member(name));
   }

@@ -19,7 +19,7 @@ public final class Counters {
   public enum Kind {
     /** A process crashed. */
     CRASH,
-    /** A random fault, or the end of all faults, restarted a process. */
+    /** A process was restarted, either as a random fault or because all faults were ended. */
     RESTART,
     /** A write that was in progress during a crash reached the disk. */
     WRITE_KEPT_AT_CRASH,
@@ -65,7 +65,7 @@ public final class Counters {
     SNAPSHOT_TAKEN,
     /** A member wrote a snapshot in the background. */
     SNAPSHOT_BESIDE,
-    /** A member had to read entries newer than its snapshot from disk. */
+    /** A member had to read log entries from disk, although they are newer than its snapshot. */
     UNLOADED_READ,
     /** An entry was not applied, because the state machine's database already included it. */
     STATE_HELD,
@@ -121,7 +121,9 @@ public final class Counters {
     MEMBERS_REFUSED,
     /** The group was asked to readmit a member that had lost its data. */
     READMISSION,
-    /** A member lost its disk while another voter was still without its data. */
+    /**
+     * A member lost its disk while another voter had not yet recovered from losing its own data.
+     */
     SEVERAL_LOST,
     /** A member was started from an older copy of its disk. */
     OLDER_COPY,
@@ -151,9 +153,12 @@ public final class Counters {
     FOREIGN_DROPPED,
     /** The decoder rejected a corrupt message. */
     MALFORMED_DROPPED,
-    /** A member raised an alarm about a message whose term exceeded the limit. */
+    /** A member raised an alarm about a message whose term was implausibly high. */
     ABSURD_TERM,
-    /** Like {@link #HELD_OFF}, when the member had heard from no leader since its start. */
+    /**
+     * A member refused a vote or pre-vote soon after it started, before it had heard from any
+     * leader.
+     */
     HELD_OFF_AFTER_START,
     /** A timer was made to fire late. */
     TIMER_LATE,
@@ -169,9 +174,9 @@ public final class Counters {
     READ_LINEARIZABLE,
     /** A lease read was answered. */
     READ_BY_LEASE,
-    /** A read with a maximum age was answered. */
+    /** A read that limits how stale the state may be was answered. */
     READ_AT_MOST,
-    /** A read with a minimum index was answered. */
+    /** A read that requires the state to have reached a given log index was answered. */
     READ_NOT_BEFORE,
     /** A local read was answered. */
     READ_LOCAL,
@@ -216,7 +221,10 @@ public final class Counters {
     add(counts, kind, 1);
   }
 
-  /** Counts a step of a random run, such as an injected fault, that actually took effect. */
+  /**
+   * Counts a step of a random run, such as an injected fault. Only steps that actually took effect
+   * are counted.
+   */
   @InternalApi
   public void add(StepKind kind) {
     add(steps, kind, 1);

@@ -38,24 +38,26 @@ import org.apache.pekko.annotation.InternalApi;
  * Determinism.check(Counter::new, commands);
  * }</pre>
  *
- * <p>The check runs the commands in several ways, to expose what the state must not depend on:
+ * <p>The check runs the commands in several ways, and each way reveals a different mistake:
  *
  * <ul>
- *   <li>Two instances take turns. This reveals static state, random numbers, identity hash codes,
- *       and iteration orders that depend on them.
+ *   <li>Two instances take turns to apply each command. This reveals static state, random numbers,
+ *       identity hash codes, and iteration orders that depend on them.
  *   <li>A third instance runs later, which reveals the use of a clock. It writes no snapshot before
  *       the end, which reveals a {@code writeSnapshot} that changes the state.
- *   <li>A new instance and a used instance are restored from snapshots and continue from there.
- *       This reveals state that a snapshot omits, and state that {@code restore} does not clear.
- *   <li>Each snapshot is written twice, and commands and earlier results must stay unmodified.
+ *   <li>A new instance, and one that has already applied commands, are restored from snapshots and
+ *       continue from there. This reveals state that a snapshot omits, and state that {@code
+ *       restore} does not clear.
+ *   <li>Each snapshot is written twice, and both copies must be equal. The state machine must not
+ *       modify the bytes of a command or of an earlier result.
  * </ul>
  *
- * <p>The time in the {@link CommandContext} advances by one second between two commands, and timers
- * fire.
+ * <p>The time in the {@link CommandContext} advances by one second between two commands, and the
+ * state machine's timers fire when they are due.
  *
  * <p>Results and snapshot bytes are compared after every command. Use {@link #checkInOtherProcess}
- * to find what differs only in another JVM, such as the order of {@code Set.of} or of a hash map
- * with enum keys. Neither method detects a dependency on the date.
+ * to find differences that appear only in another JVM, such as the iteration order of {@code
+ * Set.of} or of a hash map with enum keys. Neither method detects a dependency on the date.
  */
 @StableApi
 public final class Determinism {
@@ -69,7 +71,10 @@ public final class Determinism {
   private final List<byte[]> results = new ArrayList<>();
   private final List<byte[]> states = new ArrayList<>();
 
-  /** The protocol state of each instance. It holds the timers, which are part of the state. */
+  /**
+   * The state that the library keeps beside each instance. It holds the instance's timers, which
+   * are replicated too.
+   */
   private final IdentityHashMap<StateMachine, ProtocolState> protocolState =
       new IdentityHashMap<>();
 
@@ -82,13 +87,13 @@ public final class Determinism {
   }
 
   /**
-   * Checks a state machine with the given commands. Time and memory grow with the number of
-   * commands times the size of the state.
+   * Checks a state machine with the given commands. The check needs time and memory in proportion
+   * to the number of commands multiplied by the size of the state.
    *
    * @param newStateMachine must return a new, empty state machine on each call
    * @param commands commands that exercise the whole state machine; use hundreds, not a few
    * @throws DeterminismViolation at the first difference, with the command and both values. It is
-   *     also thrown at the first exception of the state machine, with that exception as its cause
+   *     also thrown if the state machine throws, and then has that exception as its cause
    * @throws IllegalArgumentException if there are no commands
    */
   public static void check(
@@ -101,11 +106,13 @@ public final class Determinism {
   }
 
   /**
-   * Runs the commands in this JVM and in another one, and compares the two. The other JVM has a
-   * different default locale, time zone and encoding, different hash codes of enums and classes,
-   * and a different order of {@code Set.of} and {@code Map.of}. The check takes about a second.
+   * Runs the commands in this JVM and in another one, and compares the results and states. The
+   * other JVM has a different default locale, time zone and encoding, different hash codes of enums
+   * and classes, and a different order of {@code Set.of} and {@code Map.of}. The check takes about
+   * a second.
    *
-   * @param type a class with a constructor without parameters, of any visibility
+   * @param type the state machine's class. It needs a constructor without parameters, which may
+   *     have any visibility
    * @throws DeterminismViolation at the first difference between the two JVMs
    */
   public static void checkInOtherProcess(
@@ -149,7 +156,10 @@ public final class Determinism {
 
   // --- checks
 
-  /** Runs two instances in turns. The first provides the expected results and states. */
+  /**
+   * Applies each command to two instances, one after the other. The first instance provides the
+   * expected results and states for all checks.
+   */
   private void inTurns() {
     StateMachine one = newStateMachine.get();
     StateMachine other = newStateMachine.get();
@@ -231,7 +241,10 @@ public final class Determinism {
     }
   }
 
-  /** Captures the state periodically, and writes each capture after more commands were applied. */
+  /**
+   * Calls {@link StateMachine#capture} periodically, and writes each captured state only after more
+   * commands have been applied. Those commands must not change the captured state.
+   */
   private void captured() {
     StateMachine machine = newStateMachine.get();
     int step = Math.max(1, commands.size() / RESTORES);
@@ -332,7 +345,10 @@ public final class Determinism {
     }
   }
 
-  /** Returns the log index of a command. The indexes have gaps. */
+  /**
+   * Returns the log index of a command. The indexes have gaps, as in a real log, where some entries
+   * are not commands.
+   */
   private static long index(int i) {
     return 2L + i + i / 7;
   }

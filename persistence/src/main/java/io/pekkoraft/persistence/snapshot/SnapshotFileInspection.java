@@ -25,7 +25,7 @@ public final class SnapshotFileInspection {
   /** The kind of a file, derived from its name. */
   public enum Kind {
     SNAPSHOT,
-    /** One of the files of a {@link FileList}, which is verified with its list. */
+    /** A file that a {@link FileList} names. It is verified together with that list. */
     LISTED,
     /** A file that was found to be damaged, and was renamed. */
     PUT_ASIDE,
@@ -42,7 +42,8 @@ public final class SnapshotFileInspection {
    * @param bytes the size of the file
    * @param length the size of the content; valid only if there is no defect
    * @param contentHash the SHA-256 of the content in hexadecimal; valid only if there is no defect
-   * @param defect a description of the problem, or null. Only a {@link Kind#SNAPSHOT} is verified
+   * @param defect a description of the problem, or null if none was found. Only files of the kind
+   *     {@link Kind#SNAPSHOT} are checked for defects
    * @param offset the file offset of the defect
    * @param newer whether the defect is an unsupported, newer format version
    */

@@ -25,14 +25,16 @@ import java.util.TreeSet;
 public final class SnapshotFiles implements AutoCloseable {
   /**
    * "PRSESSNS", big-endian. Marks content in which the protocol's state (sessions, timers and
-   * effects) precedes the state machine's bytes. Such files have a higher format version, so that
-   * older builds do not pass the prefix to the state machine.
+   * effects) precedes the state machine's bytes. Such files have a higher format version, so older
+   * builds refuse them instead of passing the protocol's state to the state machine.
    */
   public static final long PROTOCOL_STATE_MAGIC = 0x5052534553534E53L;
 
   static final String TEMPORARY = "temporary-";
 
-  /** The prefix of a partially received snapshot, whose transfer can resume after a restart. */
+  /**
+   * The file name prefix of a partially received snapshot. Its transfer can resume after a restart.
+   */
   static final String RECEIVED = TEMPORARY + "received-";
 
   static final String SNAPSHOT = "snapshot-";
@@ -80,8 +82,8 @@ public final class SnapshotFiles implements AutoCloseable {
    * Starts or resumes the file for a snapshot that another member sends.
    *
    * @param contentHash the announced hash, which is verified when the file is complete
-   * @throws IOException on an I/O error, or if the rest does not fit on the disk. The partial file
-   *     is kept
+   * @throws IOException on an I/O error, or if the remaining bytes do not fit on the disk. The
+   *     partial file is kept
    */
   public SnapshotWriter receive(long index, long length, String contentHash) throws IOException {
     String announced = length + " " + contentHash;
@@ -111,7 +113,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Makes a durable snapshot of immutable files, by hard links where that is possible.
+   * Creates a durable snapshot that consists of the given immutable files. It uses hard links
+   * instead of copies where possible.
    *
    * @param meter receives the bytes that are hashed, and may throttle or abort the work
    */
@@ -122,16 +125,20 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Like {@link #receive}, for a {@link FileList}.
+   * Like {@link #receive}, but for a snapshot that is a {@link FileList}.
    *
-   * @param reusable immutable files of this member that the snapshot may contain too
+   * @param reusable immutable files that this member already has. If the snapshot contains one of
+   *     them, the local file is reused
    */
   public FileListReceiver receiveList(
       long index, long length, String contentHash, List<Path> reusable) {
     return new FileListReceiver(pool, index, length, contentHash, reusable);
   }
 
-  /** Stores a snapshot of either kind from a stream, if it has the given length and hash. */
+  /**
+   * Copies a snapshot from a stream, and stores it only if it has the given length and hash. The
+   * snapshot may be a single file or a {@link FileList}.
+   */
   public SnapshotFile copyFrom(InputStream in, long index, long length, String contentHash)
       throws IOException {
     if (!FileList.isList(contentHash)) {
@@ -174,7 +181,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
   }
 
-  /** Returns the directory's name for messages. */
+  /** Returns the directory's name, for use in log and error messages. */
   public String describe() {
     return storage.describe();
   }
@@ -184,7 +191,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Reads one part for sending. Use {@link #partReader} to read several parts.
+   * Reads one part of a snapshot, to be sent to another member. Use {@link #partReader} to read
+   * several parts.
    *
    * @return the bytes from {@code offset} on, at most {@code maxBytes}; none at or beyond the end,
    *     or if the file is gone
@@ -303,17 +311,19 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Deletes the snapshots before {@code index}. All later snapshots stay, even if no descriptor
-   * refers to them yet.
+   * Deletes the snapshots before {@code index}. All later snapshots stay, even if the member has
+   * not yet stored a descriptor that refers to them.
    */
   public void deleteBefore(long index) throws IOException {
     deleteBefore(index, 0, Set.of());
   }
 
   /**
-   * Deletes the snapshots before {@code index}, with exceptions.
+   * Deletes the snapshots before {@code index}, except for those that {@code kept} and {@code
+   * needed} select.
    *
-   * @param kept how many of the newest such snapshots to keep
+   * @param kept how many of the snapshots before {@code index} to keep as spares, starting with the
+   *     newest
    * @param needed the indexes of further snapshots to keep
    */
   public void deleteBefore(long index, int kept, Set<Long> needed) throws IOException {
@@ -325,7 +335,8 @@ public final class SnapshotFiles implements AutoCloseable {
         storage.delete(name);
       }
       if (name.startsWith(SNAPSHOT) && name.compareTo(first) < 0) {
-        // Old lists are not kept as spares: they would retain files that the state machine deleted.
+        // An old FileList is not kept as a spare, because it would retain files that the state
+        // machine has deleted.
         if (left > 0 && !name.endsWith(DAMAGED) && !FileList.isList(name)) {
           left--;
         } else if (others.stream().noneMatch(name::startsWith)) {
@@ -337,8 +348,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Returns whether the pool still has a file that no complete {@link FileList} at or after {@code
-   * index} refers to. Thread-safe.
+   * Returns whether the {@link FilePool} still has an outdated file. A file is outdated unless a
+   * complete {@link FileList} at or after {@code index} refers to it. Thread-safe.
    */
   public boolean hasFilesOfListsBefore(long index) throws IOException {
     String first = name(index, "");

@@ -6,8 +6,8 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads snapshot files part by part, for sending. The last verified chunk is cached, so a
- * sequential transfer reads each byte only once. Not thread-safe.
+ * Reads snapshot files part by part, so that they can be sent to another member. The last verified
+ * chunk is cached, so a sequential transfer reads each byte only once. Not thread-safe.
  */
 public final class SnapshotPartReader {
   private final SnapshotFiles files;
@@ -95,7 +95,7 @@ public final class SnapshotPartReader {
   }
 
   /**
-   * @param data null if the cached chunk contains the whole part
+   * @param data the open snapshot file, or null if the cached chunk contains the whole part
    */
   private byte[] copy(@Nullable StorageFile data, SnapshotTrailer known, long offset, int maxBytes)
       throws IOException {

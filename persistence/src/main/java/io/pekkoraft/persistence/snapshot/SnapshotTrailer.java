@@ -17,7 +17,10 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   private static final long MAGIC = 0x5052534E41505452L; // "PRSNAPTR"
   private static final int VERSION = 1;
 
-  /** The same layout, for content that begins with {@link SnapshotFiles#PROTOCOL_STATE_MAGIC}. */
+  /**
+   * The version of files whose content begins with {@link SnapshotFiles#PROTOCOL_STATE_MAGIC}. The
+   * trailer has the same layout as in version 1.
+   */
   private static final int VERSION_WITH_PROTOCOL_STATE = 2;
 
   private static final int END_BYTES = 28;
@@ -44,7 +47,7 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
    *
    * @return null if there is none
    * @throws SnapshotDamagedException if the trailer is corrupt
-   * @throws UnsupportedSnapshotVersionException if a later version wrote it
+   * @throws UnsupportedSnapshotVersionException if the file has a newer format version
    */
   static @Nullable SnapshotTrailer read(StorageFile file, String name) throws IOException {
     long size = file.size();

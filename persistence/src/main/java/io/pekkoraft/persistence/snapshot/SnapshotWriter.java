@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a snapshot file, which becomes valid with {@link #commit}. Closing the writer earlier
- * deletes the file; use {@link #leave} to keep it.
+ * Writes a snapshot file, which becomes valid with {@link #commit}. Closing the writer before the
+ * commit deletes the file; use {@link #leave} to keep it.
  */
 public final class SnapshotWriter implements Closeable {
   private static final int BUFFER = 256 * 1024;
@@ -37,7 +37,7 @@ public final class SnapshotWriter implements Closeable {
   private int chunkLength;
   private long length;
 
-  /** The first eight bytes, big-endian. */
+  /** The first eight bytes of the content, big-endian. */
   private long first;
 
   private boolean committed;

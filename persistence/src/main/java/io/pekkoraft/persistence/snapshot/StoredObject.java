@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialized snapshot of Pekko Persistence. {@link StoredObjectFile} implements the current file
- * format, and this record reads version 1.
+ * A serialized snapshot of Pekko Persistence. {@link StoredObjectFile} reads and writes the current
+ * file format. The code that reads the older version 1 is in this record.
  */
 record StoredObject(
     String persistenceId,

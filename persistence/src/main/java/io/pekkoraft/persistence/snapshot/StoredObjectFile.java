@@ -19,7 +19,7 @@ final class StoredObjectFile {
   static final int VERSION_AT = 8;
   static final int HEADER_CRC_AT = 40;
 
-  /** An upper bound for the id, manifests and metadata in a file of version 1. */
+  /** An upper bound for the total size of the id, manifests and metadata in a file of version 1. */
   private static final long MAX_OVERHEAD_BYTES = 1 << 20;
 
   private StoredObjectFile() {}

@@ -94,7 +94,10 @@ final class StoredSnapshots implements AutoCloseable {
     }
   }
 
-  /** Returns the names of an id's snapshots, newest first, including those marked as damaged. */
+  /**
+   * Returns the names of a persistence id's snapshots, newest first, including those marked as
+   * damaged.
+   */
   List<StoredName> find(String persistenceId) throws IOException {
     String hash = StoredName.hash(persistenceId);
     return storage.list().stream()
@@ -153,7 +156,7 @@ final class StoredSnapshots implements AutoCloseable {
             + ". If no older one is left, this member has to be restored from the others");
   }
 
-  /** Deletes an id's matching snapshots, including those marked as damaged. */
+  /** Deletes the matching snapshots of one persistence id, including those marked as damaged. */
   void delete(String idHash, Predicate<StoredName> matching) throws IOException {
     boolean deleted = false;
     for (String file : storage.list()) {

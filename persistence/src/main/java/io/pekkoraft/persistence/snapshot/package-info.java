@@ -1,7 +1,7 @@
 /**
- * Storage for snapshots and backups. The state machine's bytes are in {@link
- * io.pekkoraft.persistence.snapshot.SnapshotFiles}, and their descriptors are stored through Pekko
- * Persistence.
+ * Storage for snapshots and backups. {@link io.pekkoraft.persistence.snapshot.SnapshotFiles} stores
+ * the state machine's bytes. Each snapshot also has a small descriptor that refers to its file and
+ * is stored through Pekko Persistence.
  */
 @InternalApi
 @NullMarked

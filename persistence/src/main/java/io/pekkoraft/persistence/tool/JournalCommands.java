@@ -80,10 +80,10 @@ final class JournalCommands {
             + " (NEEDS_REPAIR):");
     salvage.lost().forEach(id -> err.println("    " + Printable.of(owner(id))));
     err.println(
-        "  They come back as new members. With pekko-raft.node.readmission = by-operator,"
+        "  Their members come back as new members. With pekko-raft.node.readmission = by-operator,"
             + " they stay inactive until an operator removes them and lets them join again. Copy"
-            + " the directory before anything else. A file that is missing or was cut can be put"
-            + " back, but only before the next start, which records the loss permanently."
+            + " the directory before anything else. A file that is missing or was truncated can be"
+            + " put back, but only before the next start, which records the loss permanently."
             + (dumped ? "" : " What can still be read: log-tool dump " + directory));
   }
 
@@ -109,7 +109,10 @@ final class JournalCommands {
     return reportProblems(contents, out);
   }
 
-  /** Prints any lost events and torn tail, and returns the exit code. */
+  /**
+   * Reports lost events and an incompletely written last batch (a torn tail), if there are any.
+   * Returns the exit code.
+   */
   private int reportProblems(LogInspection.Contents contents, PrintStream target) {
     out.flush();
     contents

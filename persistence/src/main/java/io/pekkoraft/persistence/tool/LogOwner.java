@@ -22,8 +22,8 @@ public record LogOwner(String cluster, String node) {
   }
 
   /**
-   * Returns all owners that occur in a write-ahead log, even if it is damaged. Reads the whole log
-   * without changing it.
+   * Returns all owners that occur in a write-ahead log, even if the log is damaged. Reads the whole
+   * log without changing it.
    *
    * @throws UnsupportedWalVersionException if the log has a newer format
    */

@@ -3,9 +3,10 @@ package io.pekkoraft.persistence.tool;
 import io.pekkoraft.log.SnapshotDescriptor;
 
 /**
- * The snapshot from which a member's log continues. The member cannot start without its file.
+ * The snapshot from which a member's log continues. The member cannot start without the snapshot's
+ * file.
  *
- * @param group the name of its group
+ * @param group the name of the member's group
  */
 record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor descriptor) {
   static final String ADVICE =

@@ -124,8 +124,8 @@ final class SnapshotFileCommands {
       consequence = snapshot.consequence();
     } else if (needed.isEmpty()) {
       consequence =
-          "A member that needs this file cannot start. To find out, verify the whole data"
-              + " directory. "
+          "A member that needs this file cannot start. To find out whether one needs it, verify the"
+              + " whole data directory. "
               + NeededSnapshot.ADVICE;
     } else {
       consequence = "No log depends on it, so the node starts without it. Check the disk";

@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Describes a member's events by positions and sizes. It never prints the application's commands.
+ * Describes a member's stored events by their log positions and sizes. The description never
+ * contains the application's commands.
  */
 final class StoredEvents {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
 
   private StoredEvents() {}
 
-  /** Adds the payload's size and, for a member's event, its decoded fields. */
+  /**
+   * Adds the payload's size to the line. If the payload is a member's event, also adds the event's
+   * decoded fields.
+   */
   static void describe(int serializerId, String manifest, byte[] payload, JsonLine line) {
     line.with("serializer", serializerId).with("manifest", manifest).with("bytes", payload.length);
     if (serializerId != SERIALIZER.identifier()) {

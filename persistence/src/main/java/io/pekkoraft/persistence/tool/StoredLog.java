@@ -13,11 +13,13 @@ import java.util.Set;
 /**
  * The log of one member, read from the data directory of a stopped node.
  *
- * @param log the recovered log. If it is damaged, this has the readable parts and may have gaps
+ * @param log the recovered log. If the stored log is damaged, the recovered log contains only the
+ *     readable parts and may have gaps
  * @param whole false if the log is damaged
  * @param neighbours all persistence ids in the same write-ahead log; empty if the member's log is
  *     damaged
- * @param lostNeighbours the ids that may have lost events. The empty id stands for all unknown ids
+ * @param lostNeighbours the persistence ids in that write-ahead log that may have lost events. The
+ *     empty string stands for all ids that the write-ahead log does not know
  */
 public record StoredLog(
     String persistenceId,
@@ -27,8 +29,8 @@ public record StoredLog(
     Set<String> lostNeighbours) {
 
   /**
-   * Finds the first of these ids that occurs in the write-ahead log, and returns whether it may
-   * have lost events.
+   * Finds the first of these ids that occurs in the write-ahead log, and returns whether that id
+   * may have lost events.
    */
   public boolean hasLostFirstOf(List<String> ids) {
     String known =
@@ -39,7 +41,10 @@ public record StoredLog(
     return lostNeighbours.contains(known);
   }
 
-  /** Determines the owner of a log that has lost both its first event and its descriptor. */
+  /**
+   * Determines which group and node own a log that has lost both its first event and its snapshot
+   * descriptor.
+   */
   public interface Founder {
     /**
      * @param log the write-ahead log that contains the id, ready for replay
@@ -48,7 +53,8 @@ public record StoredLog(
   }
 
   /**
-   * Reads the logs of all groups, including logs that were set aside. Changes nothing.
+   * Reads the logs of all groups, including damaged logs whose files were set aside under other
+   * names. Changes nothing.
    *
    * @param err receives a description of any damage
    * @throws IOException if the directory is in use, or cannot be read

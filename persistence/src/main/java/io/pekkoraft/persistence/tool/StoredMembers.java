@@ -66,8 +66,8 @@ final class StoredMembers {
   }
 
   /**
-   * @param found collects the logs, including the readable parts of damaged logs; null to check
-   *     only
+   * @param found collects the logs, including the readable parts of damaged logs. If it is null,
+   *     the logs are only checked
    */
   StoredMembers(
       PrintStream err, @Nullable List<StoredLog> found, StoredLog.@Nullable Founder founder) {
@@ -99,8 +99,8 @@ final class StoredMembers {
   }
 
   /**
-   * Reads data that normal recovery ignores: logs that were set aside, and descriptors without a
-   * log.
+   * Reads data that normal recovery ignores: each {@link SetAsideLog}, and snapshot descriptors
+   * that have no log.
    */
   private void readRemains(Storage journal, List<StoredLog> logs) throws IOException {
     opens = false;
@@ -129,7 +129,7 @@ final class StoredMembers {
     return knowsGroups && !groups.contains(group);
   }
 
-  /** Returns the snapshots that the logs depend on. Call this after reading. */
+  /** Returns the snapshots that the logs depend on. Call this after {@link #read(Path)}. */
   List<NeededSnapshot> needed() {
     descriptors.forEach((id, descriptor) -> need(id, descriptor));
     descriptors.clear();
@@ -162,7 +162,10 @@ final class StoredMembers {
     }
   }
 
-  /** Checks the members in a write-ahead log. Damage to its files is reported elsewhere. */
+  /**
+   * Checks the members in a write-ahead log. Damage to the log's files is reported by {@link
+   * JournalCommands}.
+   */
   private void read(LogInspection log) throws IOException {
     List<PersistenceId> ids;
     Set<String> lost;
@@ -206,8 +209,8 @@ final class StoredMembers {
   }
 
   /**
-   * Salvages a damaged log, or returns null if nothing is readable. A log that a node would refuse
-   * to open is salvaged only if logs are being collected.
+   * Reads the intact parts of a damaged log, or returns null if nothing is readable. If a node
+   * would refuse to open the log, it is read only when the caller collects logs in {@code found}.
    */
   private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException damage)
       throws IOException {

@@ -105,8 +105,8 @@ final class ToolRun {
   }
 
   /**
-   * Checks that the identity file is readable. Only a starting node can check that the identity is
-   * its own.
+   * Checks that the identity file is readable. The tool cannot check whether it is the right
+   * identity for the node; the node checks that when it starts.
    */
   private int onIdentity(Path directory) {
     Path identity = directory.resolve(IDENTITY);
@@ -138,7 +138,8 @@ final class ToolRun {
   }
 
   /**
-   * Checks each member's log, descriptor and snapshot files against each other.
+   * Checks that each member's log, snapshot descriptor and snapshot files are consistent with each
+   * other.
    *
    * @param before the worst exit code from checking the subdirectories separately
    */
@@ -146,7 +147,7 @@ final class ToolRun {
     StoredMembers members = new StoredMembers(err);
     List<Path> groups;
     try {
-      // A higher code means that a directory is unreadable, which has already been reported.
+      // A code above DAMAGED means that a directory is unreadable, which has already been reported.
       if (before <= LogTool.DAMAGED) {
         members.read(directory);
       }
@@ -179,7 +180,8 @@ final class ToolRun {
   }
 
   private int onGroup(Path group, List<NeededSnapshot> needed) {
-    // Like a starting node, reject a directory that is in use, a link, or a plain file.
+    // Reject the path if it is a link, a plain file or a directory that is in use. A starting node
+    // does the same.
     try (DirectoryStorage storage = DirectoryStorage.openExisting(group)) {
       List<String> unused = storage.list();
     } catch (IOException failure) {
@@ -198,8 +200,8 @@ final class ToolRun {
   }
 
   /**
-   * Reports a missing group directory. Without an identity file this is no error, because the
-   * application may store snapshots elsewhere.
+   * Reports a missing group directory. If the data directory has no identity file, this is not an
+   * error, because the application may store snapshots elsewhere.
    */
   private int withoutGroup(Path directory, Path group, NeededSnapshot snapshot) {
     Path snapshots = group.resolve(SNAPSHOTS);
@@ -227,7 +229,10 @@ final class ToolRun {
     }
   }
 
-  /** Reports an empty journal directory: the node is new, or its log is elsewhere or lost. */
+  /**
+   * Reports an empty or missing journal directory. Either the node is new, or its log is stored
+   * elsewhere, or the log is lost.
+   */
   private int withoutLog(Path directory) throws IOException {
     List<Path> groups = groups(directory);
     for (Path group : groups) {
@@ -338,7 +343,9 @@ final class ToolRun {
     }
   }
 
-  /** Prints a note. It goes to standard error if standard output carries JSON. */
+  /**
+   * Prints a note. The note goes to standard error if the command writes JSON to standard output.
+   */
   private int note(String text) {
     (command.equals("dump") || command.equals("stats") ? err : out).println(text);
     return LogTool.OK;

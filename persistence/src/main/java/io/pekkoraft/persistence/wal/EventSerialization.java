@@ -30,7 +30,10 @@ final class EventSerialization {
     this.serialization = SerializationExtension.get(system);
   }
 
-  /** Propagates the serializer's exceptions, so that the caller can reject the event. */
+  /**
+   * Serializes an event. The serializer's exceptions propagate, so that the caller can reject the
+   * event.
+   */
   EventRecord toRecord(PersistentRepr event) {
     Object payload = event.payload();
     if (payload instanceof Tagged tagged) {

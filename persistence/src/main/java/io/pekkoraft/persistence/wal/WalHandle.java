@@ -14,8 +14,9 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current store of a directory. Reopening replaces that store. If a transient error, such
- * as a full disk, keeps the store from opening, the handle retries. Thread-safe.
+ * Holds the current {@link WalStore} of a directory. When the directory is reopened, a new store
+ * replaces the old one. If a transient error, such as a full disk, keeps the store from opening,
+ * the handle retries. Thread-safe.
  */
 public final class WalHandle {
   /** Opens the store. Blocks while the store is verified. */
@@ -35,11 +36,12 @@ public final class WalHandle {
   private volatile Opened opened;
   private boolean isClosed;
 
-  /** Incomplete while the store cannot be opened because of a transient error. */
+  /** This future stays incomplete for as long as a transient error keeps the store from opening. */
   private volatile CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.done());
 
   /**
-   * @param afterPause runs the next attempt to open the store, which blocks
+   * @param afterPause runs the next attempt to open the store after a pause. The attempt blocks its
+   *     thread
    */
   public WalHandle(Opening opening, Executor afterPause) {
     this.opening = opening;
@@ -73,8 +75,8 @@ public final class WalHandle {
   }
 
   /**
-   * Runs the task at once, or when the transient error that keeps the store from opening has
-   * passed.
+   * Runs the task at once, unless a transient error keeps the store from opening. In that case the
+   * task runs when the error has passed.
    */
   void afterWaitForRoom(Runnable task) {
     var unused = room.thenRun(task);
@@ -91,8 +93,8 @@ public final class WalHandle {
   }
 
   /**
-   * Reopens a store that has detected damage. Reopening determines which ids have lost events. If
-   * the store is too damaged to open, an empty store replaces it.
+   * Reopens a store that has detected damage. Reopening determines which persistence ids have lost
+   * events. If the store is too damaged to open, an empty store replaces it.
    *
    * @param setAside renames the damaged store's files before the new store is created
    */

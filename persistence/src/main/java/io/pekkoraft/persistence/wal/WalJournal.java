@@ -31,17 +31,18 @@ import scala.util.control.NonFatal;
 /**
  * The journal plug-in {@code pekko-raft.persistence.journal}.
  *
- * <p>A write is acknowledged when it is durable. A sequence number that is not above the id's
- * highest number fails the whole request, because it indicates a second writer; Pekko then stops
- * the actor. A serialization failure rejects only the affected atomic write.
+ * <p>A write is acknowledged when it is durable. The whole request fails if an event's sequence
+ * number is not above the highest one of its persistence id, because that indicates a second
+ * writer. Pekko then stops the actor. A serialization failure rejects only the affected atomic
+ * write.
  *
  * <p>After damage or a failed flush, or if the store cannot be opened, requests fail until the
  * actor system restarts or {@link WalStores#reopen} is called. Events that were durable before a
- * storage error can still be replayed. Recoveries wait for the end of a transient error, such as a
- * full disk.
+ * storage error can still be replayed. During a transient error, such as a full disk, a recovering
+ * actor waits until the error has passed.
  *
- * <p>The queue of serialized events is bounded in bytes. Further requests wait unserialized, at
- * most one per actor.
+ * <p>The queue of serialized events is bounded in bytes. When it is full, further requests wait
+ * without being serialized. Each actor has at most one such request.
  */
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
@@ -69,8 +70,8 @@ public final class WalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Handles writes directly, bypassing Pekko's circuit breaker and its chain of futures. With many
-   * writes per flush, these would be the largest cost of a write.
+   * Handles writes directly, bypassing Pekko's circuit breaker and its chain of futures. When many
+   * writes share a flush, the breaker and the futures would be the largest cost of a write.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -184,7 +185,7 @@ public final class WalJournal extends AsyncWriteJournal {
       if (!NonFatal.apply(error)) {
         throw error;
       }
-      // For example a serializer's AssertionError, which must not stop the shared journal.
+      // A non-fatal error, such as a serializer's AssertionError, must not stop the shared journal.
       events.subList(before, events.size()).clear();
       return new IllegalArgumentException("the event cannot be serialized: " + error, error);
     }
@@ -228,7 +229,7 @@ public final class WalJournal extends AsyncWriteJournal {
       long max,
       Consumer<PersistentRepr> replayCallback) {
     WalStore store = store();
-    // A further attempt continues after the events that were delivered.
+    // If the replay is retried, it continues after the events that were already delivered.
     AtomicLong next = new AtomicLong(fromSequenceNr);
     AtomicLong left = new AtomicLong(max);
     Consumer<EventRecord> deliver =

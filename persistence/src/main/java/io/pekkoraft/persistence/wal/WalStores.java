@@ -36,9 +36,9 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * The write-ahead logs of an actor system, one store per directory. The system owns them rather
- * than the journal actor, so a restart of that actor neither reopens a store nor clears its
- * failure. The stores are closed when the system terminates.
+ * The write-ahead logs of an actor system, one store per directory. The stores belong to the actor
+ * system and not to the journal actor, so a restart of that actor neither reopens a store nor
+ * clears its failure. The stores are closed when the system terminates.
  */
 public final class WalStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(WalStores.class);
@@ -99,10 +99,12 @@ public final class WalStores implements Extension {
 
   /**
    * Makes a damaged write-ahead log usable again. The log is reopened, and then rejects only the
-   * ids that have lost events. If it is too damaged to open, its files are set aside and an empty
-   * log replaces it, which treats all unknown ids as lost. A healthy log is left unchanged. Blocks.
+   * persistence ids that have lost events. If the log is too damaged to open, its files are set
+   * aside under other names and an empty log replaces it. The new log assumes that every id that it
+   * does not know has lost events. A healthy log is left unchanged. Blocks.
    *
-   * @param journal the configuration path of a journal plug-in. Other plug-ins are ignored
+   * @param journal the configuration path of a journal plug-in. A plug-in that is not a {@link
+   *     WalJournal} is ignored
    * @throws WalException if the log still cannot be opened
    * @throws IllegalStateException if too many logs have already been set aside
    */
@@ -115,13 +117,15 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter with a
-   * damaged log would look healthy, and the loss of a majority could go unnoticed. A watched log is
-   * reopened as soon as damage is detected, to find out which ids are affected.
+   * Tells the caller when a persistence id has lost events, without waiting for the id's next
+   * write. Otherwise an idle voter with a damaged log would look healthy, and the loss of a
+   * majority could go unnoticed. A watched log is reopened as soon as damage is detected, to find
+   * out which ids are affected.
    *
-   * @param journal the section of a journal's configuration; other plug-ins are not watched
-   * @param onLoss called by any thread, possibly more than once, and also if the log cannot be
-   *     opened again; must not block
+   * @param journal the configuration section of a journal plug-in. A plug-in that is not a {@link
+   *     WalJournal} is not watched
+   * @param onLoss is called if the id has lost events or the log cannot be opened again. It may be
+   *     called on any thread and more than once, and must not block
    * @return an action that cancels the watch
    */
   public static Runnable watch(
@@ -140,7 +144,7 @@ public final class WalStores implements Extension {
 
   /**
    * Returns the free space that a journal may still use: 0 if its log has failed, and {@link
-   * Long#MAX_VALUE} for other plug-ins.
+   * Long#MAX_VALUE} if the plug-in is not a {@link WalJournal}.
    */
   public static long freeBytes(org.apache.pekko.actor.ActorSystem system, Config journal) {
     if (!isWal(journal)) {
@@ -155,7 +159,10 @@ public final class WalStores implements Extension {
     }
   }
 
-  /** Returns whether recoveries are waiting for a log that cannot be opened yet. */
+  /**
+   * Returns whether a transient error, such as a full disk, keeps any log from opening. Recovering
+   * actors wait until that error has passed.
+   */
   public boolean waitsForRoom() {
     return opened.values().stream().anyMatch(WalHandle::waitsForRoom);
   }
@@ -183,9 +190,11 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Declares that an id is new, so that a damaged log does not treat it as lost.
+   * Declares that a persistence id is new, so that a damaged log does not assume that the id has
+   * lost events.
    *
-   * @param journal the configuration path of a journal plug-in. Other plug-ins are ignored
+   * @param journal the configuration path of a journal plug-in. A plug-in that is not a {@link
+   *     WalJournal} is ignored
    * @return completed when the id can be used
    */
   @SuppressWarnings("NullAway") // a Void can only be null
@@ -208,7 +217,9 @@ public final class WalStores implements Extension {
     return done;
   }
 
-  /** See {@link WalStore#isOnlySuspected}. Returns false for other plug-ins. */
+  /**
+   * See {@link WalStore#isOnlySuspected}. Returns false if the plug-in is not a {@link WalJournal}.
+   */
   public boolean isOnlySuspected(String journal, String persistenceId) {
     WalStore store = storeOrNull(journal);
     return store != null && store.isOnlySuspected(persistenceId);
@@ -284,7 +295,10 @@ public final class WalStores implements Extension {
     return StorageProvider.named(settings.storageProvider(), system.dynamicAccess().classLoader());
   }
 
-  /** Logs the progress of opening periodically, because all persistent actors are waiting. */
+  /**
+   * Periodically logs how far the store has been opened, because all persistent actors are waiting
+   * for it.
+   */
   private Cancellable report(Path directory, OpeningProgress progress, Executor background) {
     long began = System.nanoTime();
     Runnable report =

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Delivers the outcome of a write request, once, from any thread. */
+/** Delivers the outcome of a write request. It is called once, and may be called on any thread. */
 public interface WriteReply {
 
   /**
@@ -106,7 +106,9 @@ public interface WriteReply {
       }
     }
 
-    /** Echoes a deferred message, which is not stored, back to the actor. */
+    /**
+     * Sends the message of a {@code defer} call back to the actor. Such a message is not stored.
+     */
     private void tellBack(PersistentEnvelope deferred) {
       request
           .persistentActor()

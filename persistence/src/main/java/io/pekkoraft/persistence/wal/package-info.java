@@ -6,9 +6,9 @@
  *
  * <ul>
  *   <li>{@code inspection}: reads and writes a log that no process has open, for the tools.
- *   <li>{@code store}: the open log, with its writer and its housekeeping.
+ *   <li>{@code store}: the open log, with its writer and its background maintenance.
  *   <li>{@code recovery}: verifies the log when it is opened, and salvages a damaged one.
- *   <li>{@code index}: where each live event is stored.
+ *   <li>{@code index}: records where each event that has not been deleted is stored.
  *   <li>{@code format}: the bytes on disk, as specified in {@code docs/format.md}.
  * </ul>
  */

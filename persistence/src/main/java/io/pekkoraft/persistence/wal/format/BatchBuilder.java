@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Collects records into the bytes of one batch. Reused from batch to batch by one thread. */
+/**
+ * Collects records into the bytes of one batch. A single thread reuses the builder for one batch
+ * after another.
+ */
 public final class BatchBuilder {
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final int KEPT_BYTES = 8 << 20;
@@ -50,12 +53,15 @@ public final class BatchBuilder {
     RecordFormat.encode(type, id, sequenceNr, second, bytes, at);
   }
 
-  /** Adds a record that marks an id as having possibly lost events. */
+  /** Adds a record which says that a persistence id may have lost events. */
   public void addLost(String persistenceId) {
     add(RecordFormat.LOST, persistenceId.getBytes(UTF_8), 1, Long.MAX_VALUE);
   }
 
-  /** Adds the bytes of an event of another segment and returns where they start. */
+  /**
+   * Adds an encoded event that is copied from another segment, and returns where it starts in the
+   * batch.
+   */
   public int addCopy(byte[] source, int from, int length) {
     int at = reserve(length);
     System.arraycopy(source, from, bytes, at, length);
@@ -72,7 +78,7 @@ public final class BatchBuilder {
 
   private int reserve(int length) {
     int at = end;
-    // Room for the padding too, so that finishing never grows the array.
+    // Reserve room for the padding too, so that finish() never has to grow the array.
     bytes = ByteFields.grow(bytes, Math.addExact(Math.addExact(at, length), SECTOR));
     end = at + length;
     records++;

@@ -3,14 +3,16 @@ package io.pekkoraft.persistence.wal.format;
 import java.util.Arrays;
 
 /**
- * The header of a batch, the unit of flushing ({@code docs/format.md}, "Batch"). It records its own
- * position, so a stale or misplaced header is detected. It also records the previous durable end of
- * the log, so a valid header proves that all earlier batches were durable.
+ * The header of a batch, which is a group of records that are flushed together ({@code
+ * docs/format.md}, "Batch"). The header records its own position, so a stale or misplaced header is
+ * detected. It also records the previous durable end of the log, so a valid header proves that all
+ * earlier batches were durable.
  *
  * @param length the size of the whole batch, a multiple of {@link #SECTOR}
- * @param zeroSectors the number of sectors after the first that were written as all zeros
+ * @param zeroSectors the number of all-zero sectors in the batch, not counting its first sector
  * @param stampedSectors the number of non-zero sectors whose new content happens to match their
- *     stamp (see {@link SectorStamps}), capped at {@link #MAX_STAMPED_SECTORS}
+ *     stamp, capped at {@link #MAX_STAMPED_SECTORS}. A stamp is the checksum of a sector's old
+ *     content in a recycled segment (see {@link SectorStamps})
  */
 public record BatchHeader(
     int kind,
@@ -30,23 +32,32 @@ public record BatchHeader(
   /** An empty batch that an idle log writes to prove that the previous batch was durable. */
   public static final int MARK = 2;
 
-  /** The last batch of a segment that is followed by another. */
+  /** The last batch of a segment. It says that another segment follows. */
   public static final int SEAL = 3;
 
-  /** The first batch of each segment. It lists the live segments and each id's sequence numbers. */
+  /**
+   * The first batch of each segment. It lists the segments that are still in use, and the sequence
+   * numbers of each persistence id.
+   */
   public static final int OPENING = 4;
 
   public static final int SECTOR = 512;
   public static final int BYTES = 80;
   public static final int VERSION = 3;
 
-  /** Used unless a batch needs the newest version, so that older builds can read it. */
+  /**
+   * The version of every batch that does not need the newest format. Older builds can read this
+   * version.
+   */
   static final int DEFAULT_VERSION = 2;
 
   static final int OLDEST_VERSION = 1;
   public static final int MAGIC = 0x50525742; // "PRWB"
 
-  /** The last byte of a header or batch is never zero, so that a partial write can be detected. */
+  /**
+   * A header ends with this byte, and a batch ends with {@link #BATCH_END}. Neither is zero, so a
+   * partial write can be detected.
+   */
   public static final byte HEADER_END = 0x5A;
 
   public static final byte BATCH_END = (byte) 0xA5;

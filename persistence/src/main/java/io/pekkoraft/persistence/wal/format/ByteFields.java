@@ -48,7 +48,8 @@ public final class ByteFields {
   }
 
   public static boolean allZero(byte[] bytes, int from, int to) {
-    // Compares the range with itself shifted by one byte, because Arrays.equals is vectorized.
+    // All bytes are zero if the first one is zero and each byte equals the next. Arrays.equals
+    // tests that faster than a loop, because it is vectorized.
     return from >= to
         || (bytes[from] == 0 && Arrays.equals(bytes, from, to - 1, bytes, from + 1, to));
   }

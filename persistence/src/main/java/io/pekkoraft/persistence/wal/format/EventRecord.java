@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * An event that is ready to be written. The constructor enforces the format's size limits, so
  * encoding never fails.
  *
- * @param id the persistence id in UTF-8, cached because every write needs both forms
+ * @param id the persistence id in UTF-8. It is cached because every write needs both the string and
+ *     the bytes
  * @param manifest Pekko's event manifest, not the serializer's
  * @param tags the tags as encoded by {@link Tags}; empty if there are none
  */
@@ -29,7 +30,7 @@ public record EventRecord(
   private static final int MAX_TEXT_BYTES = 0xFFFF;
   public static final int MAX_ENCODED_BYTES = 1 << 28;
 
-  /** Leaves room to compute the next sequence number without overflow. */
+  /** This limit ensures that the next sequence number can be computed without overflow. */
   static final long MAX_SEQUENCE_NR = Long.MAX_VALUE - 1;
 
   public EventRecord {
@@ -95,7 +96,8 @@ public record EventRecord(
   }
 
   /**
-   * Validates a persistence id. The empty id is reserved to represent all unknown ids.
+   * Validates a persistence id. The empty id is reserved: when a damaged log lists the ids that may
+   * have lost events, the empty id stands for all ids that the log does not know.
    *
    * @param utf8 the encoded id
    * @throws IllegalArgumentException if the id is empty, too long, or not valid Unicode

@@ -17,7 +17,8 @@ public final class FileWindow {
   }
 
   /**
-   * @param buffer owned by this window until it is passed to another window
+   * @param buffer the buffer to read into. This window owns it until the caller passes it to
+   *     another window
    */
   public FileWindow(StorageFile file, int step, ReadBuffer buffer) {
     this.file = file;

@@ -1,8 +1,8 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * A buffer that is shared by all segments while a log is opened, so that memory use depends on the
- * largest batch and not on the number of files. Not thread-safe.
+ * The one buffer through which all segments are read while a log is being opened. It is shared so
+ * that memory use depends on the largest batch and not on the number of files. Not thread-safe.
  */
 public final class ReadBuffer {
   private byte[] bytes = RecordFormat.NO_BYTES;

@@ -7,42 +7,49 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of one record ({@code docs/format.md}, "Record"): a fixed header, the texts, the
- * payload, the metadata if any, and a CRC-32C over all of it.
+ * The layout of one record ({@code docs/format.md}, "Record"): a fixed header, the text fields
+ * (persistence id, manifests and writer UUID), the payload, the metadata if any, and a CRC-32C over
+ * all of it.
  */
 public final class RecordFormat {
   public static final int EVENT = 1;
 
-  /** An event moved here from an older segment, so that the old one can be deleted. */
+  /** An event that was copied from an older segment, so that the older segment can be deleted. */
   public static final int COPIED_EVENT = 2;
 
-  /** Events up to the sequence number are deleted. */
+  /** Says that a persistence id's events are deleted up to the record's sequence number. */
   public static final int DELETION = 3;
 
-  /** An id's highest and last deleted sequence numbers, restated at the start of each segment. */
+  /**
+   * Holds a persistence id's highest sequence number and its highest deleted one. Both are written
+   * again at the start of each segment.
+   */
   public static final int CATALOGUE = 4;
 
   /**
-   * Names a live segment, whose number is in the sequence number field. Every segment starts with
-   * one such record per live segment.
+   * Names a live segment, which is one that is still part of the log. The sequence number field
+   * holds the segment's number. Every segment starts with one such record per live segment.
    */
   public static final int LIVE_SEGMENT = 5;
 
-  /** Announces the deletion of a segment. The sequence number field holds its number. */
+  /** Announces the deletion of a segment. The sequence number field holds the segment's number. */
   public static final int DROPPED_SEGMENT = 6;
 
   /**
-   * Events of the id may be lost. The record's range of sequence numbers is obsolete, and always
-   * spans all events.
+   * Says that a persistence id may have lost events. The record has two fields for a range of
+   * sequence numbers, but they are obsolete and always span all events.
    */
   public static final int LOST = 7;
 
-  /** The id is new, and so has lost nothing. Ignored unless the sequence number is 0. */
+  /**
+   * Says that a persistence id is new, so it cannot have lost events. The record is ignored unless
+   * its sequence number is 0.
+   */
   public static final int NEVER_USED = 8;
 
   private static final int HAS_METADATA = 1;
 
-  /** Only in batches of version 3. */
+  /** This flag occurs only in batches of version 3. */
   private static final int HAS_TAGS = 2;
 
   public static final int HEADER_BYTES = 40;
@@ -251,7 +258,8 @@ public final class RecordFormat {
   }
 
   /**
-   * Returns the second number of a record without payload, which is stored in the timestamp field.
+   * Returns the second number of a record that has no payload. Such a record keeps its first number
+   * in the sequence number field, and its second in the timestamp field.
    */
   public static long second(byte[] source, int at) {
     return ByteFields.getLong(source, at + TIMESTAMP_AT);

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment,
  * unwritten sectors are zeros. A recycled segment still contains old data, so a table after its
- * header has a checksum of each old sector, called the <em>stamp</em> ({@code docs/format.md},
- * "Stamps"). A sector looks unwritten if it is all zeros or matches its stamp. Written sectors can
- * look unwritten by coincidence, so each batch header records how many of its sectors do.
+ * header has a checksum of each old sector. That checksum is called the sector's <em>stamp</em>
+ * ({@code docs/format.md}, "Stamps"). A sector looks unwritten if it is all zeros or matches its
+ * stamp. Written sectors can look unwritten by coincidence, so each batch header records how many
+ * of the batch's sectors look unwritten.
  *
  * <p>The table is loaded lazily. Not thread-safe.
  */
@@ -44,8 +45,8 @@ public final class SectorStamps {
   }
 
   /**
-   * Returns the stamps of a segment. If the segment header is damaged, the segment counts as
-   * recycled if it has a valid table.
+   * Returns the stamps of a segment. The segment header says whether the segment is recycled. If
+   * the header is damaged, a valid stamp table is taken as proof that the segment is recycled.
    */
   public static SectorStamps of(StorageFile file, long segment) throws IOException {
     byte[] header = new byte[SegmentFormat.HEADER_BYTES];
@@ -68,8 +69,8 @@ public final class SectorStamps {
   /**
    * Builds the stamp table for recycling a file.
    *
-   * @param known the result of {@link #present} after the file's last write, or null to read the
-   *     whole file
+   * @param known the stamps that {@link #present} returned after the file's last write. If null,
+   *     the stamps are computed by reading the whole file
    * @return the first sectors of the new segment: space for the header, followed by the table
    */
   public static byte[] stamp(StorageFile file, long segment, int size, byte @Nullable [] known)
@@ -196,13 +197,17 @@ public final class SectorStamps {
   }
 
   /**
-   * Counts the non-zero sectors that match their stamps, starting at segment offset {@code offset}.
+   * Counts the non-zero sectors that match their stamps. The first sector is at {@code offset} in
+   * the segment.
    */
   public int stampedSectors(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, null);
   }
 
-  /** Counts the matching sectors among those about to be written, and tracks their new stamps. */
+  /**
+   * Tracks the new stamps of sectors that are about to be written. Returns how many of the non-zero
+   * sectors happen to match their old stamps.
+   */
   int trackWrite(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, present);
   }
@@ -228,7 +233,8 @@ public final class SectorStamps {
 
   /**
    * Returns whether a record in a damaged batch may contain stale data from before the file was
-   * recycled. That is the case if one of its sectors matches its stamp, or if the table is corrupt.
+   * recycled. That is the case if a sector of the record still matches its stamp, or if the table
+   * is corrupt.
    *
    * @param batchAt the index of the batch in {@code bytes}
    * @param batchOffset the offset of the batch in the segment
@@ -250,8 +256,9 @@ public final class SectorStamps {
 
   /**
    * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C,
-   * because a lost write exposes old application data there. If that data embeds its own CRC-32C,
-   * the old and new content can have the same CRC-32C.
+   * because a lost write leaves old application data in such a segment. Equally long blocks that
+   * each end with their own CRC-32C all have the same overall CRC-32C. If the application stores
+   * such blocks, CRC-32C could not tell the old content from the new.
    */
   public int bodyChecksum(byte[] bytes, int from, int length) {
     if (!recycled) {

@@ -6,19 +6,25 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Names of files, and the layout of the segment header and of the store file. */
+/**
+ * Defines the file names of a write-ahead log, the layout of a segment's header, and the layout of
+ * the store file. The store file holds the id of the log.
+ */
 public final class SegmentFormat {
   static final int VERSION = 1;
 
-  /** The header version of a recycled segment, whose header is followed by a stamp table. */
+  /**
+   * The header version of a recycled segment, which reuses the file of an old segment. A table of
+   * {@link SectorStamps} follows the header of such a segment.
+   */
   static final int RECYCLED_VERSION = 2;
 
   public static final int HEADER_BYTES = BatchHeader.SECTOR;
   public static final int MIN_SEGMENT_SIZE = 16 << 10;
 
   /**
-   * The largest configurable size. Offsets still fit into 31 bits if a large batch extends the
-   * segment.
+   * The largest configurable size. It is low enough that offsets still fit into 31 bits when a
+   * large batch makes a segment longer than its configured size.
    */
   public static final int MAX_SEGMENT_SIZE = 1 << 30;
 
@@ -87,7 +93,8 @@ public final class SegmentFormat {
 
   /**
    * Returns how many bytes of the file to scan: its length, capped by the size in the header and by
-   * the largest possible offset. A longer file is damaged, and its excess is ignored.
+   * the largest possible offset. A file that exceeds either limit is damaged, and the extra bytes
+   * are ignored.
    */
   public static long sizeOf(StorageFile file) throws IOException {
     byte[] header = new byte[HEADER_BYTES];

@@ -3,8 +3,9 @@ package io.pekkoraft.persistence.wal.format;
 import io.pekkoraft.persistence.file.UnreadableBlockException;
 
 /**
- * Thrown if flushed data is corrupt or missing. Unlike a torn write, such damage may affect
- * acknowledged events, so it is never repaired by truncating the log.
+ * Thrown if flushed data is corrupt or missing. Such damage may affect acknowledged events, so it
+ * is never repaired by truncating the log. That distinguishes it from a torn write, which was never
+ * acknowledged.
  */
 public final class WalDamagedException extends WalException {
   private static final long serialVersionUID = 1L;

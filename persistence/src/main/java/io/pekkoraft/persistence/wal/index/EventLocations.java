@@ -3,7 +3,8 @@ package io.pekkoraft.persistence.wal.index;
 import java.util.Arrays;
 
 /**
- * The locations of one persistence id's live events, sorted by sequence number. Not thread-safe.
+ * The locations of one persistence id's live (not deleted) events, sorted by sequence number. Not
+ * thread-safe.
  */
 public final class EventLocations {
   /** Notified when an event is deleted or moved out of a segment. */
@@ -14,7 +15,8 @@ public final class EventLocations {
   private long highest;
   private long deletedTo;
 
-  // Parallel arrays, because one object per event would dominate the index's memory use.
+  // The locations are kept in parallel arrays, because one object per event would dominate the
+  // index's memory use.
   private long[] sequenceNrs = new long[4];
   private long[] segments = new long[4];
   private int[] offsets = new int[4];
@@ -73,7 +75,10 @@ public final class EventLocations {
     }
   }
 
-  /** Returns the index, for {@link #at}, of the first event at or after {@code sequenceNr}. */
+  /**
+   * Returns the index of the first event at or after {@code sequenceNr}. The result can be passed
+   * to {@link #at}.
+   */
   int indexOf(long sequenceNr) {
     int found = Arrays.binarySearch(sequenceNrs, first, end, sequenceNr);
     return (found >= 0 ? found : -found - 1) - first;

@@ -7,8 +7,8 @@ import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import java.io.IOException;
 
 /**
- * Reads the record at an indexed location, and verifies that it is intact and has the expected id
- * and sequence number.
+ * Reads the record at a location that the {@link WalIndex} has returned. It verifies that the
+ * record is intact and has the expected persistence id and sequence number.
  */
 public final class RecordReader {
   private RecordReader() {}

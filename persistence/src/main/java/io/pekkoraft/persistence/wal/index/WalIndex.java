@@ -18,7 +18,10 @@ public final class WalIndex {
   private final Map<String, EventLocations> ids = new HashMap<>();
   private final TreeMap<Long, Usage> segments = new TreeMap<>();
 
-  /** Ids that may have lost events through damage. The empty id stands for all unknown ids. */
+  /**
+   * The persistence ids that may have lost events through damage. The empty string stands for all
+   * ids that this index does not know.
+   */
   private final Set<String> lost = new TreeSet<>();
 
   private final EventLocations.Released release = this::release;
@@ -68,7 +71,7 @@ public final class WalIndex {
     events(persistenceId).raiseHighest(sequenceNr);
   }
 
-  /** Adds an event that is durable, or moves it. */
+  /** Adds a durable event, or updates its location if the event is already indexed. */
   public synchronized void put(
       String persistenceId, long sequenceNr, long segment, int offset, int length) {
     events(persistenceId).put(sequenceNr, segment, offset, length, release);
@@ -77,7 +80,10 @@ public final class WalIndex {
     usage.liveEvents++;
   }
 
-  /** Points an event to its durable copy, unless the event was deleted or moved in the meantime. */
+  /**
+   * Changes an event's location to that of its durable copy, unless the event was deleted or moved
+   * in the meantime.
+   */
   public synchronized void move(LiveEvent event, long segment, int offset) {
     if (isLive(event)) {
       RecordLocation old = event.location();
@@ -94,7 +100,10 @@ public final class WalIndex {
     lost.add(persistenceId);
   }
 
-  /** Clears the lost ids, before a segment's opening batch restates them. */
+  /**
+   * Clears the set of ids that may have lost events. Call this before reading a segment's first
+   * batch, which lists all of them again.
+   */
   public synchronized void forgetLost() {
     lost.clear();
   }
@@ -142,7 +151,7 @@ public final class WalIndex {
     return usage;
   }
 
-  /** Visits each id with its highest and last deleted sequence numbers. */
+  /** Visits each id with its highest sequence number and its highest deleted one. */
   public synchronized void forEachId(CatalogueVisitor visitor) {
     ids.forEach((id, events) -> visitor.visit(id, events.highest(), events.deletedTo()));
   }
@@ -174,7 +183,10 @@ public final class WalIndex {
     return found;
   }
 
-  /** Releases a {@link #pin}, and returns the dropped segments that now have no readers. */
+  /**
+   * Releases the segments that {@link #pin} has protected. Returns those whose files can now be
+   * deleted, because they were passed to {@link #drop} and have no readers left.
+   */
   public synchronized List<Long> unpin(List<RecordLocation> pinned) {
     List<Long> unread = new ArrayList<>();
     for (RecordLocation location : pinned) {
@@ -215,8 +227,8 @@ public final class WalIndex {
   }
 
   /**
-   * Returns the oldest non-empty segment before {@code current} with at most this many live bytes,
-   * or null.
+   * Returns the oldest non-empty segment before {@code current} that has at most {@code liveBytes}
+   * live bytes, or null.
    */
   public synchronized @Nullable Long sparseSegment(long current, long liveBytes) {
     for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {

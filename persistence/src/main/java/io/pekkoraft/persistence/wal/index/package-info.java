@@ -1,5 +1,5 @@
 /**
- * The in-memory index that says where each live event is stored. Start at {@link
+ * The in-memory index that says where each live (not deleted) event is stored. Start at {@link
  * io.pekkoraft.persistence.wal.index.WalIndex}.
  */
 @InternalApi

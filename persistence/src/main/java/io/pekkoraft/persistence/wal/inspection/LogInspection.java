@@ -43,8 +43,8 @@ public final class LogInspection {
   /**
    * The contents of an intact log.
    *
-   * @param lost the ids that the log marks as lost after earlier damage. The empty id stands for
-   *     all unknown ids
+   * @param lost the persistence ids that may have lost events through earlier damage. The empty
+   *     string stands for all ids that the log does not know
    * @param tornTail the incomplete batch that the next start will discard, or null
    * @param leftOvers files that the next start will delete
    */
@@ -68,15 +68,16 @@ public final class LogInspection {
    *
    * @param highest the highest sequence number ever written
    * @param deletedTo the highest deleted sequence number
-   * @param bytes the total size of the live events
+   * @param bytes the total size of the events that are not deleted
    */
   public record PersistenceId(String id, long highest, long deletedTo, int events, long bytes) {}
 
   /**
-   * The result that opening a damaged log would have.
+   * Describes what would happen if a node opened a damaged log.
    *
    * @param damage all damage that was found; never empty
-   * @param lost the ids that would be rejected. The empty id stands for all unknown ids
+   * @param lost the ids that would be rejected because they may have lost events. The empty string
+   *     stands for all ids that the log does not know
    * @param ids the ids that remain in the log
    */
   public record Salvage(
@@ -85,7 +86,7 @@ public final class LogInspection {
   /**
    * One batch.
    *
-   * @param kind data, mark, seal or opening
+   * @param kind "data", "mark", "seal" or "opening". {@link BatchHeader} explains these kinds
    */
   public record Batch(String file, long offset, String kind, long number, int bytes, int records) {}
 
@@ -121,7 +122,7 @@ public final class LogInspection {
     this.storage = storage;
   }
 
-  /** Inspects the log in a directory, which nobody else may change meanwhile. */
+  /** Inspects the log in a directory. The directory must not change during the inspection. */
   public static LogInspection of(Storage storage) {
     return new LogInspection(storage);
   }
@@ -170,8 +171,9 @@ public final class LogInspection {
   }
 
   /**
-   * Salvages a log even if its store file is lost or damaged, by taking the store id from the
-   * segments. A node never opens such a log, but a group can be recovered from it.
+   * Like {@link #salvage(WalDamagedException)}, but also works if the store file, which holds the
+   * log's id, is lost or damaged. The id is then taken from the segments. A node never opens such a
+   * log, but a group can be recovered from it.
    *
    * @throws WalException if nothing is readable
    */
@@ -201,7 +203,7 @@ public final class LogInspection {
    *
    * @param from the first sequence number
    * @throws WalDamagedException if an event is missing or corrupt
-   * @throws IllegalStateException before {@link #verify} or {@link #salvage}
+   * @throws IllegalStateException if neither {@link #verify} nor {@link #salvage} has been called
    */
   public void replay(String persistenceId, long from, Consumer<Entry> visitor) throws IOException {
     replay(
@@ -266,7 +268,8 @@ public final class LogInspection {
     long segment = SegmentFormat.number(name);
     try (StorageFile file = storage.openForReading(name)) {
       byte[] header = SegmentFormat.readHeader(file, segment);
-      // Use the stated size, so that a truncated file is still read up to its end.
+      // Check the header against the size that it states, not the actual file size, so that a
+      // truncated file is still read up to its end.
       long size = SegmentFormat.statedSize(header);
       long storeTag = SegmentFormat.checkHeader(header, segment, size).getMostSignificantBits();
       LogEnd previous = segment == 1 ? LogEnd.NONE : null;
@@ -347,7 +350,7 @@ public final class LogInspection {
   }
 
   /**
-   * Discards a torn tail and deletes leftover files, as the next start would.
+   * Discards a {@link TornTail} and deletes leftover files, as the next start would.
    *
    * @throws WalException if the log is damaged; then nothing is changed
    */

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * the caller's thread.
  */
 public final class OfflineLog implements AutoCloseable {
-  /** The default of {@code segment-size}. Segments that the node adds later use its own setting. */
+  /**
+   * The default of {@code segment-size}. Segments that a node adds later have the size that is
+   * configured on that node.
+   */
   public static final int SEGMENT_SIZE = 64 << 20;
 
   private static final int BATCH_BYTES = 1 << 20;
@@ -58,9 +61,9 @@ public final class OfflineLog implements AutoCloseable {
   }
 
   /**
-   * Writes the next event of an id; durable when this returns.
+   * Writes the next event of a persistence id. The event is durable when this method returns.
    *
-   * @param sequenceNr from 1, without a gap
+   * @param sequenceNr the event's sequence number. An id's numbers must start at 1 and have no gaps
    * @throws IOException if the write fails
    */
   public void write(
@@ -86,8 +89,8 @@ public final class OfflineLog implements AutoCloseable {
   }
 
   /**
-   * Copies the events of the selected ids from another log. An id that is marked as lost keeps that
-   * mark.
+   * Copies the events of the selected ids from another log. If an id may have lost events in the
+   * source log, the new log records that too.
    *
    * @param directory the directory of the source log, which must not be in use
    */

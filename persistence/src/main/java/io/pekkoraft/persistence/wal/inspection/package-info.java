@@ -1,7 +1,7 @@
 /**
  * Access to a write-ahead log that no process has open. {@link
- * io.pekkoraft.persistence.wal.inspection.LogInspection} reads one without changing it, and {@link
- * io.pekkoraft.persistence.wal.inspection.OfflineLog} writes a new one.
+ * io.pekkoraft.persistence.wal.inspection.LogInspection} reads such a log without changing it, and
+ * {@link io.pekkoraft.persistence.wal.inspection.OfflineLog} writes a new one.
  */
 @InternalApi
 @NullMarked

@@ -7,7 +7,10 @@ import io.pekkoraft.persistence.wal.index.WalIndex;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Builds the index from the records of a log, taken in order. Recovery and salvage both use it. */
+/**
+ * Builds the index from the records of a log, taken in order. Both {@link WalRecovery} and {@link
+ * WalSalvage} use this class.
+ */
 public final class LogFold {
   private final WalIndex index = new WalIndex();
   private final Set<Long> expectedSegments = new HashSet<>();
@@ -15,7 +18,8 @@ public final class LogFold {
   private boolean marked;
 
   /**
-   * @param strict whether a non-increasing sequence number is reported as damage instead of skipped
+   * @param strict if true, an event whose sequence number does not increase is reported as damage.
+   *     If false, the event is skipped
    */
   public LogFold(boolean strict) {
     this.strict = strict;
@@ -26,7 +30,8 @@ public final class LogFold {
   }
 
   /**
-   * Returns the live segments according to the log's records; empty if no opening batch was read.
+   * Returns the segments that are still part of the log according to its records. The set is empty
+   * if no {@link BatchHeader#OPENING} batch has been read.
    */
   Set<Long> expectedSegments() {
     return expectedSegments;
@@ -47,10 +52,12 @@ public final class LogFold {
   }
 
   /**
-   * Begins a batch, whose records follow.
+   * Begins a batch. The caller applies the batch's records afterwards.
    *
-   * @param whole whether the body is intact. An intact opening batch replaces the set of lost ids,
-   *     because the record that cleared an id may have been in a segment that is now deleted
+   * @param whole whether the body is intact. An intact opening batch lists all ids that may have
+   *     lost events, and its list replaces the set collected so far. That set may be out of date,
+   *     because the record that removed an id from it may have been in a segment that is now
+   *     deleted
    */
   public void begin(BatchHeader batch, boolean whole) {
     if (batch.kind() == BatchHeader.OPENING) {

@@ -1,6 +1,6 @@
 package io.pekkoraft.persistence.wal.recovery;
 
-/** The progress of opening a log, so that a slow start can be explained. Safe for any thread. */
+/** The progress of opening a log, so that a slow start can be explained. Thread-safe. */
 public final class OpeningProgress {
   private volatile String state = "its directory is being opened";
 

@@ -11,9 +11,11 @@ import java.util.UUID;
  * @param end the durable end of the log
  * @param segment the segment in which writing continues
  * @param offset the offset of the next batch in that segment
- * @param marked whether the last batch is a mark, which proves that all data batches were durable
- * @param damaged the damaged segments, whose live events have to be copied
- * @param missing the segments that the log lists as live, but whose files are missing
+ * @param marked whether the last batch is a mark ({@code BatchHeader.MARK}). A mark is an empty
+ *     batch which proves that all data batches before it were durable
+ * @param damaged the damaged segments. Their events have to be copied to a new segment, unless they
+ *     have been deleted
+ * @param missing the segments that are still part of the log, but whose files are missing
  * @param fresh whether {@code segment} has yet to be created
  */
 public record RecoveredWal(

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lenient policy for a {@link SegmentScanner}: it records damage and continues. If a batch's
- * body is damaged, its intact records are kept.
+ * body is damaged, its intact records are kept. A batch header is <em>usable</em> if it is intact,
+ * consistent, and at the position that it states.
  */
 public final class SegmentSalvage implements SegmentScanner.Policy {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -29,8 +30,10 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
    * @param damage the damage, in file order
    * @param end the offset at which the readable batches end
    * @param dirtyEnd the end of any written bytes after those batches; {@code end} if there are none
-   * @param endsTorn whether those bytes are a torn batch with a usable header
-   * @param full whether there is neither a seal nor room for one
+   * @param endsTorn whether the bytes between {@code end} and {@code dirtyEnd} are a torn
+   *     (partially written) batch with a usable header
+   * @param full whether the segment lacks its final {@link BatchHeader#SEAL} batch and has no room
+   *     left for one
    */
   public record Result(
       List<WalDamagedException> damage,
@@ -43,17 +46,17 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   /** Receives the salvaged data in file order. */
   public interface Visitor {
     /**
-     * A batch with a usable header.
+     * Called for each batch that has a usable header.
      *
      * @param end the end of the log after this batch
      * @param whole whether the body is intact
      */
     void batch(BatchHeader header, LogEnd end, boolean whole);
 
-    /** An intact record of the latest batch. */
+    /** Called for each intact record of the batch that was last passed to {@link #batch}. */
     void record(byte[] bytes, int at, int offset);
 
-    /** Data is missing at this point. */
+    /** Called where data is missing from the segment. */
     void gap();
   }
 
@@ -66,7 +69,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   /**
    * Visits all readable batches and records of a segment.
    *
-   * @param last whether this is the last written segment, in which a torn final batch is not damage
+   * @param last whether this is the last written segment. In that segment, a torn final batch does
+   *     not count as damage
    */
   public static Result salvage(SegmentScanner scanner, boolean last, Visitor visitor)
       throws IOException {
@@ -157,8 +161,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   }
 
   /**
-   * Finds the next intact record after a damaged one. It first tries the damaged record's length
-   * field, and then every position.
+   * Finds the next intact record after a damaged one. It first looks where the damaged record ends
+   * according to its length field. If no intact record starts there, it tries every position.
    */
   private static int nextRecord(byte[] bytes, int damagedAt, int to) {
     int length =

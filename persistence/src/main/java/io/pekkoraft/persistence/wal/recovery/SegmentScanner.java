@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * at the first damage, and {@link SegmentSalvage} continues.
  *
  * <p>Two invariants distinguish a torn write from damage. First, a batch is written only after its
- * predecessor is durable, so a valid header proves that all earlier batches were durable. Second,
- * missing sectors are detectable: the header counts the batch's sectors that only look unwritten
- * ({@link SectorStamps}), and the last byte of a batch is never zero.
+ * predecessor is durable, so a valid header proves that all earlier batches were durable. Second, a
+ * sector that was never written can be detected. The header states how many sectors of the batch
+ * look unwritten by coincidence ({@link SectorStamps}), so any further such sector is really
+ * missing. Also, the last byte of a batch is never zero.
  *
  * <p>Any method may move the read window, so an index into {@link #bytes} is valid only until the
  * next call.
@@ -43,7 +44,8 @@ public final class SegmentScanner {
   /** Receives the scanner's findings in file order, and decides where the scan continues. */
   interface Policy {
     /**
-     * Called for a usable header, which is intact, consistent, and at its recorded position.
+     * Called for each usable header. A header is <em>usable</em> if it is intact, consistent, and
+     * at the position that it states.
      *
      * @param end the end of the log after this batch
      * @param defect a description of the problem with the body or padding, or null
@@ -69,7 +71,10 @@ public final class SegmentScanner {
     this.end = stamps.firstBatch();
   }
 
-  /** Scans until the seal or the end of the file, or until the policy stops the scan. */
+  /**
+   * Scans until the seal (the {@link BatchHeader#SEAL} batch that ends a segment) or the end of the
+   * file, or until the policy stops the scan.
+   */
   void scan(Policy policy) throws IOException {
     while (!sealed && end + SECTOR <= size) {
       BatchHeader header = usableHeader(end);
@@ -159,8 +164,8 @@ public final class SegmentScanner {
   }
 
   /**
-   * Returns the reason why the intact header at {@code offset} is not usable, or null if there is
-   * no intact header or only a stale one from before recycling.
+   * Returns the reason why the intact header at {@code offset} is not usable. Returns null if no
+   * intact header is there, or if the header is left over from before the file was recycled.
    */
   @Nullable String whyUnusable(int offset) throws IOException {
     BatchHeader header = intactHeader(offset);
@@ -235,7 +240,7 @@ public final class SegmentScanner {
   }
 
   /**
-   * Returns the offset of the next intact header that is at its recorded position, or {@link
+   * Returns the offset of the next intact header that is at the position that it states, or {@link
    * #NONE}. Even if such a header is inconsistent, it proves that all earlier batches were durable.
    */
   int nextHeader(int from) throws IOException {

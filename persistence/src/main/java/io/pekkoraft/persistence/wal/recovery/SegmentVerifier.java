@@ -8,8 +8,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The strict policy for a {@link SegmentScanner}. A torn last batch was never acknowledged, so the
- * segment ends before it. Any other defect causes a {@link WalDamagedException}.
+ * The strict policy for a {@link SegmentScanner}. If the last batch is torn (partially written), it
+ * was never acknowledged, so the segment ends before it. Any other defect causes a {@link
+ * WalDamagedException}.
  */
 public final class SegmentVerifier implements SegmentScanner.Policy {
   private final SegmentScanner scanner;
@@ -24,7 +25,8 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
    * The end of a segment's intact batches.
    *
    * @param dirtyEnd where the remains of a torn batch end; {@code offset} if there are none
-   * @param full whether there is neither a seal nor room for one
+   * @param full whether the segment lacks its final {@link BatchHeader#SEAL} batch and has no room
+   *     left for one
    */
   public record Tail(LogEnd end, int offset, int dirtyEnd, boolean sealed, boolean full) {
     boolean torn() {
@@ -125,7 +127,10 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
     }
   }
 
-  /** Ends the segment before an incomplete batch, unless a later one proves that it was durable. */
+  /**
+   * Ends the segment before an incomplete batch. If a later batch exists, the incomplete one must
+   * once have been durable, so this method reports damage instead.
+   */
   private void endAt(int offset, String defect) throws IOException {
     int later = scanner.nextHeader(offset + BatchHeader.SECTOR);
     if (later >= 0) {

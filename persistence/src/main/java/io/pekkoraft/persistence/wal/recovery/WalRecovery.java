@@ -43,7 +43,8 @@ public final class WalRecovery {
   }
 
   /**
-   * Recovers the log for an inspection, without salvaging and without log messages.
+   * Recovers the log for an inspection tool. It does not salvage a damaged log, and it logs no
+   * warnings.
    *
    * @return the result, or null if the directory has no log yet and one may be created
    */
@@ -93,8 +94,8 @@ public final class WalRecovery {
   }
 
   /**
-   * Checks a directory that has no store file. It may contain only set-aside files, and the
-   * leftovers of an interrupted attempt to create a log.
+   * Checks a directory that lacks the store file, which holds the log's id. Such a directory may
+   * contain only {@link SetAsideFiles} and the leftovers of an interrupted attempt to create a log.
    */
   private void requireUnused(List<String> files, List<Long> segments) throws IOException {
     List<String> foreign =
@@ -172,7 +173,10 @@ public final class WalRecovery {
     }
   }
 
-  /** Checks that a segment after the unsealed one is only preallocated, and has no batch. */
+  /**
+   * Checks that a segment is only preallocated and has no batch. That must hold if an earlier
+   * segment has no seal, which is the batch that ends a finished segment.
+   */
   private void requirePrepared(SegmentScanner scanner, String name, SegmentVerifier.Tail before)
       throws IOException {
     if (scanner.hasBatch()) {
@@ -212,7 +216,8 @@ public final class WalRecovery {
     }
     for (long segment : index.liveSegments()) {
       boolean unexpected = segment < tailSegment && !expectedSegments.contains(segment);
-      // expectedSegments is empty if the first segment has no opening batch yet.
+      // A segment's first batch lists the expected segments, so the set is empty if the log has no
+      // batch yet.
       if (unexpected && !expectedSegments.isEmpty() && index.liveCount(segment) > 0) {
         throw new WalDamagedException(
             SegmentFormat.fileName(segment), 0, "the segment was dropped, but events live in it");

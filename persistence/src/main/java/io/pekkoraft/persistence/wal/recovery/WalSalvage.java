@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  * truncated and all other ids stay usable, because one bad sector must not stop all groups of a
  * node.
  *
- * <p>An id counts as lost if its sequence numbers have a gap, or if no record after the last damage
- * confirms its highest number. Each segment starts with the highest number of every id, so the
- * second case arises only from damage in the newest segment. If a deletion record is lost, its
- * events reappear.
+ * <p>An id may have lost events in two cases: its sequence numbers have a gap, or no record after
+ * the last damaged place confirms its highest number. Each segment starts with the highest number
+ * of every id, so the second case arises only from damage in the newest segment. If a deletion
+ * record is lost, the events that it deleted reappear.
  */
 public final class WalSalvage {
   private static final Logger LOG = LoggerFactory.getLogger(WalSalvage.class);
@@ -47,17 +47,23 @@ public final class WalSalvage {
   private final TreeMap<Long, SegmentSalvage.Result> scanned = new TreeMap<>();
 
   /**
-   * The ends of unsealed segments that have a successor. The next batch shows whether data is
-   * missing there.
+   * The ends of the segments that have a successor but lack their final {@link BatchHeader#SEAL}
+   * batch. The header of the next batch shows whether data is missing at such an end.
    */
   private final List<Place> unsealed = new ArrayList<>();
 
-  /** The ids whose highest sequence number was confirmed after the last gap. */
+  /**
+   * The ids whose highest sequence number is confirmed by a record after the last place where data
+   * is missing.
+   */
   private final Set<String> confirmedAfterGap = new HashSet<>();
 
   private boolean hasGap;
 
-  /** Whether data is missing after the newest opening batch, which lists all ids. */
+  /**
+   * Whether data is missing after the newest {@link BatchHeader#OPENING} batch, which starts a
+   * segment and lists all ids.
+   */
   private boolean hasGapAtEnd;
 
   private LogEnd end = LogEnd.NONE;
@@ -278,7 +284,8 @@ public final class WalSalvage {
   }
 
   /**
-   * @param isAnythingMissing whether there is a gap, or a segment that was in use is not there
+   * @param isAnythingMissing whether any data is missing, either inside a segment or because a
+   *     whole segment is gone
    */
   private void findLost(boolean isAnythingMissing) {
     WalIndex index = fold.index();
@@ -296,8 +303,8 @@ public final class WalSalvage {
 
   private void cleanUp(List<String> files, long tail, SegmentSalvage.Result last)
       throws IOException {
-    // Wipe even if writing continues in a new segment. Later, the torn batch would no longer be
-    // the last one, and would look like damage.
+    // Zero a torn last batch even if writing continues in a new segment. Otherwise the next
+    // recovery would find batches after it, and would take it for damage.
     boolean cutOff = last.endsTorn() || !damaged.contains(tail);
     if (cutOff && last.dirtyEnd() > last.end()) {
       WalRecovery.wipe(storage, tail, last.end(), last.dirtyEnd());

@@ -3,9 +3,9 @@ package io.pekkoraft.persistence.wal.store;
 import io.pekkoraft.persistence.wal.format.WalException;
 
 /**
- * Thrown if an event with the same or a higher sequence number is already stored, which means that
- * a second writer uses the persistence id. No part of the write is stored, and the store stays
- * usable.
+ * Thrown if an event is written while its persistence id already has an event with the same or a
+ * higher sequence number. That means that a second writer uses the id. No part of the write is
+ * stored, and the store stays usable.
  */
 public final class DuplicateSequenceNumberException extends WalException {
   private static final long serialVersionUID = 1L;

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space. It drops segments without live events, and copies the remaining live events
- * out of sparse segments, so that a quiet group does not pin old segments.
+ * Reclaims disk space. It drops the segments that have no live (not deleted) events. If a segment
+ * has only a few live events, it copies them to the end of the log, so that a group that rarely
+ * writes does not keep old segments on the disk.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -65,14 +66,14 @@ final class Housekeeping {
     this.supply = new SegmentSupply(settings, storage);
   }
 
-  /** To be used by background tasks only. */
+  /** Returns the supply of segment files, which only background tasks may use. */
   SegmentSupply supply() {
     return supply;
   }
 
   /**
-   * Starts any due work, with at most one drop and one copy at a time. Called under the writer's
-   * lock.
+   * Starts to drop or copy a segment if that is due. At most one drop and one copy run at a time.
+   * Called under the writer's lock.
    */
   void afterBatch(long segment) {
     current = segment;
@@ -88,7 +89,8 @@ final class Housekeeping {
     if (!damaged.isEmpty()) {
       copyAll(damaged.remove());
     } else if (current != lastSegment) {
-      // Check only once per segment, because the live share of old segments changes slowly.
+      // Check only once per segment, because the share of live events in old segments changes
+      // slowly.
       lastSegment = current;
       startCopying();
     }
@@ -116,8 +118,8 @@ final class Housekeeping {
   }
 
   /**
-   * Starts to copy the live events of one sealed segment up to the given number, unless a copy is
-   * running.
+   * Picks the oldest segment that still has live events and whose number is at most {@code
+   * segment}, and starts to copy its events. Does nothing if a copy is already running.
    */
   void emptyOneThrough(long segment) {
     Long used = rewriting ? null : index.sparseSegment(segment + 1, Long.MAX_VALUE);
@@ -133,7 +135,10 @@ final class Housekeeping {
     copyNext();
   }
 
-  /** Schedules copying the live events out of damaged segments. Their files are kept. */
+  /**
+   * Schedules a copy of the live events in each of these damaged segments. The damaged files are
+   * kept for inspection.
+   */
   void evacuate(Set<Long> segments) {
     toKeep.addAll(segments);
     damaged.addAll(segments);
@@ -217,7 +222,7 @@ final class Housekeeping {
     String name = SegmentFormat.fileName(segment);
     try {
       if (!storage.list().contains(name)) {
-        storage.syncDirectory(); // an earlier attempt has failed at this step
+        storage.syncDirectory(); // an earlier attempt removed the file, but failed to sync
       } else if (toKeep.contains(segment)) {
         storage.rename(name, name + SegmentFormat.DAMAGED_SUFFIX);
         storage.syncDirectory();

@@ -16,7 +16,8 @@ final class NextSegment {
   private static final Duration PREPARE_AGAIN_AFTER = Duration.ofSeconds(1);
 
   /**
-   * A new file is zero-filled while the used share of the current segment grows from BEGIN to END.
+   * The next segment's file is filled with zeros gradually. Filling starts when the used share of
+   * the current segment is BEGIN, and finishes when it is END.
    */
   private static final double BEGIN = 0.5;
 
@@ -35,7 +36,10 @@ final class NextSegment {
   /** The number of bytes whose preallocation has been requested. */
   private int askedBytes;
 
-  /** Whether an attempt to prepare a larger segment has failed. */
+  /**
+   * Whether the prepared segment has to suffice, because an attempt to prepare a larger one has
+   * failed.
+   */
   private boolean largest;
 
   private @Nullable Exception failure;
@@ -57,8 +61,8 @@ final class NextSegment {
   }
 
   /**
-   * Returns whether the segment is prepared and has room for its opening batch and {@code length}
-   * more bytes.
+   * Returns whether the segment is prepared and has room for its first batch ({@code
+   * BatchHeader.OPENING}) and {@code length} more bytes.
    */
   boolean hasRoomFor(int length) {
     return size >= wanted(length) || (largest && log.wouldHold(length, size));
@@ -68,7 +72,9 @@ final class NextSegment {
     return log.nextSegmentSize(length, settings.segmentSize());
   }
 
-  /** Starts to prepare a segment for a batch of this length, unless preparation is running. */
+  /**
+   * Starts to prepare a segment for a batch of this length, unless one is already being prepared.
+   */
   void prepare(int length) {
     prepare(length, Integer.MAX_VALUE);
   }
@@ -94,8 +100,9 @@ final class NextSegment {
   }
 
   /**
-   * Preallocates the segment gradually, as the log grows. All members need a new file at about the
-   * same time, so filling it in one step would slow the flushes of a majority.
+   * Preallocates the segment gradually, as the log grows. All members of a group need a new file at
+   * about the same time. If each filled its file in one step, a majority of them would have slow
+   * flushes at once.
    */
   void prepareAhead() {
     double share = Math.min(1, (log.usedShare() - BEGIN) / (END - BEGIN));

@@ -168,7 +168,10 @@ final class Operations {
     }
   }
 
-  /** Records the results of a salvage: marks the lost ids, and drops the missing segments. */
+  /**
+   * Records what was found in a damaged log. It marks the ids that may have lost events, and drops
+   * the segments whose files are missing.
+   */
   record Findings(Set<Long> missing, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {

@@ -16,7 +16,8 @@ final class PendingBatch {
   private final List<WalOperation> operations = new ArrayList<>();
 
   /**
-   * The sequence numbers used in this batch. The index gets them only when the batch is durable.
+   * The highest sequence number of each persistence id in this batch. The index is updated only
+   * when the batch is durable.
    */
   private final Map<String, Taken> taken = new HashMap<>();
 
@@ -31,7 +32,7 @@ final class PendingBatch {
   }
 
   /**
-   * @param directory the name of the log's directory, for messages
+   * @param directory the name of the log's directory, for error messages
    */
   PendingBatch(String directory, WalIndex index) {
     this.directory = directory;
@@ -87,7 +88,7 @@ final class PendingBatch {
     return index;
   }
 
-  /** Returns the highest sequence number of an id, including this batch. */
+  /** Returns the highest sequence number of an id, counting the events in this batch too. */
   long highest(String persistenceId) {
     Taken own = taken.get(persistenceId);
     return own == null || own.batch != number ? index.highest(persistenceId) : own.sequenceNr;

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Physically removes all events that were deleted before the scrub began. Used under the writer's
+ * A scrub physically removes all events that were deleted before it began. Used under the writer's
  * lock.
  *
- * <p>Their bytes can be in any segment up to the current one, in a spare file, or in the next
- * segment if that was recycled. The scrub therefore excludes these files from recycling, advances
- * the log past them, and copies their live events. The files are then dropped like any empty
- * segment.
+ * <p>The bytes of those events can be in any segment up to the current one, or in a spare file that
+ * waits to be recycled. They can also be in the next segment, if that segment reuses an old file.
+ * The scrub therefore excludes all these files from recycling, moves the end of the log to a newer
+ * segment, and copies the events that are not deleted out of the old files. The files are then
+ * dropped like any empty segment.
  */
 final class Scrub {
   private static final Duration PAUSE = Duration.ofMillis(100);

@@ -33,8 +33,8 @@ public final class SegmentFiles {
   }
 
   /**
-   * Zero-fills one range of a new segment. The last range also writes the header and renames the
-   * file.
+   * Zero-fills one range of a new segment. After the last range, this method also writes the header
+   * and gives the file its final name.
    */
   static void create(Storage storage, UUID store, long segment, int size, int from, int to)
       throws IOException {
@@ -85,8 +85,8 @@ public final class SegmentFiles {
   }
 
   /**
-   * Turns the file of a dropped segment into a new segment. Only the header and the stamp table are
-   * written.
+   * Turns the file of a dropped segment into a new segment. Only the header and the table of {@link
+   * SectorStamps} are written. A stamp is the checksum of one sector's old content.
    *
    * @param stamps the stamps of the file's content, or null to compute them
    */
@@ -127,7 +127,10 @@ public final class SegmentFiles {
     }
   }
 
-  /** Thrown if a segment has its name, but the directory could not be opened to flush it. */
+  /**
+   * Thrown if a segment's file has been renamed to its final name, but the directory could not be
+   * opened to flush the rename.
+   */
   static final class NameNotFlushedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -146,8 +149,8 @@ public final class SegmentFiles {
   }
 
   /**
-   * Creates the first segment and then the store file. A directory without a store file therefore
-   * never contains events.
+   * Creates the first segment and then the store file, which holds the log's id. Events are written
+   * only after both exist, so a directory without a store file never contains events.
    */
   static UUID createStore(Storage storage, int segmentSize) throws IOException {
     UUID store = UUID.randomUUID();

@@ -15,14 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates segments. It recycles the file of a dropped segment if possible, because a new file has
- * to be zero-filled, which writes every byte twice. Used by one background task at a time.
+ * Creates segments. It recycles the file of a dropped segment if possible, because every byte of a
+ * new file is written twice: first as zero, and later with data. Used by one background task at a
+ * time.
  */
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
 
   /**
-   * The number of files kept for recycling. Simultaneous deletions can free two segments at once.
+   * The maximum number of spare files that are kept for recycling. It is two because simultaneous
+   * deletions can free two segments at once.
    */
   private static final int MAX_SPARES = 2;
 
@@ -30,32 +32,39 @@ final class SegmentSupply {
   private final Storage storage;
 
   /**
-   * The maximum number of segments whose sector checksums are cached. Each table takes half a MiB,
-   * and only a few segments will be recycled soon.
+   * The maximum number of segments whose stamps are cached. A stamp is the checksum of one sector
+   * (see {@code SectorStamps}). The stamps of one segment take half a MiB, and only a few segments
+   * will be recycled soon.
    */
   private static final int MAX_CACHED_STAMPS = 4;
 
   /** The files that are waiting to be recycled. */
   private final Deque<Spare> spares = new ArrayDeque<>();
 
-  /** The stamps of sealed segments, cached so that recycling does not have to read the files. */
+  /**
+   * The stamps of sealed (finished) segments, cached so that recycling does not have to read the
+   * files.
+   */
   private final Map<Long, byte[]> stamps = new ConcurrentHashMap<>();
 
   /** The bytes preallocated so far for an incomplete next segment. */
   private int begunBytes;
 
   /**
-   * Segments up to this number must not be recycled, because a scrub has to erase their content.
+   * Segments up to this number must not be recycled, because a {@link Scrub} has to erase their
+   * content.
    */
   private volatile long unusableThrough;
 
   /**
-   * @param file a temporary name, so that a restart deletes the file
+   * @param file the file's name. It has the temporary suffix, so that a restart deletes the file
    * @param stamps the stamps of the file's content, or null if unknown
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   private record Spare(long segment, String file, byte @Nullable [] stamps) {
-    /** Returns a spare that only waits for its deletion. */
+    /**
+     * Returns a spare that must not be recycled, and is kept only until its file can be deleted.
+     */
     static Spare unusable(String file) {
       return new Spare(0, file, null);
     }
@@ -74,8 +83,8 @@ final class SegmentSupply {
   }
 
   /**
-   * Keeps the file of a dropped segment as a spare, or deletes it if it has the wrong size or there
-   * are enough spares. The segment must have no readers.
+   * Keeps the file of a dropped segment as a spare, unless the file has the wrong size or there are
+   * enough spares. In those cases the file is deleted. The segment must have no readers.
    */
   void reclaim(long segment) throws IOException {
     byte[] known = stamps.remove(segment);
@@ -97,12 +106,15 @@ final class SegmentSupply {
     spares.add(new Spare(segment, kept, known));
   }
 
-  /** Called under the writer's lock. */
+  /** Excludes the segments up to this number from recycling. Called under the writer's lock. */
   void neverReuseThrough(long segment) {
     unusableThrough = segment;
   }
 
-  /** Returns the names of the files that are left. */
+  /**
+   * Deletes the spares that must not be recycled, and returns the names of all files that remain in
+   * the directory.
+   */
   List<String> deleteUnusableSpares() throws IOException {
     for (Spare spare : List.copyOf(spares)) {
       if (spare.segment() <= unusableThrough) {
@@ -123,7 +135,8 @@ final class SegmentSupply {
   /**
    * Creates a segment, or continues to preallocate it.
    *
-   * @param dueBytes how far to fill a new file of the configured size in this step
+   * @param dueBytes the offset up to which this call fills a new file. It applies only to a file of
+   *     the configured size; any other file is filled completely
    * @return whether the segment is complete and durable
    * @throws SegmentFiles.FlushFailedException if a flush failed, which is fatal for the store
    * @throws IOException if there is not enough space

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if a write is rejected, usually because the disk is full. Nothing was stored, and the
- * store stays healthy. It accepts deletions while space for them remains, and accepts writes again
- * when enough space is free.
+ * store stays healthy. The store accepts deletions while space for them remains, and accepts writes
+ * again when enough space is free.
  */
 public final class WalFullException extends WalException {
   private static final long serialVersionUID = 1L;

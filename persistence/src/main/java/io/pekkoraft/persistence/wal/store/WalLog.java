@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends batches to the current segment, and rolls over to the next segment. Used under the
  * writer's lock.
+ *
+ * <p>Besides data, the log has three kinds of batches. An <em>opening batch</em> starts each
+ * segment, and a <em>seal</em> ends it. A <em>mark</em> is an empty batch which proves that the
+ * batch before it was durable.
  */
 final class WalLog implements AutoCloseable {
   private final Storage storage;
@@ -112,7 +116,7 @@ final class WalLog implements AutoCloseable {
   /**
    * Returns the size that the next segment needs for its opening batch and a batch of {@code
    * length} bytes. If the two batches exceed half of the usual size, the segment is enlarged by
-   * their length, so that it is not full immediately.
+   * their length, so that it does not fill up immediately.
    */
   int nextSegmentSize(int length, int usual) {
     composeCatalogue(segment + 1);
@@ -142,12 +146,14 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Seals the current segment and switches to the next, which must exist. Call {@link #open} next.
+   * Seals the current segment and switches to the next one, which must exist. Call {@link #open}
+   * afterwards.
    *
-   * @return the stamps of the sealed segment, or null if they are unknown
+   * @return the sector checksums of the sealed segment (see {@link SectorStamps}), or null if they
+   *     are unknown
    */
   byte @Nullable [] seal() throws IOException {
-    StorageFile next = openNext(); // first, because a seal cannot be taken back
+    StorageFile next = openNext(); // open it first, because a seal cannot be undone
     try {
       control.reset();
       append(control, BatchHeader.SEAL);
@@ -190,8 +196,8 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Restates the live segments and each id's sequence numbers, so that older segments can be
-   * deleted.
+   * Adds records that list the segments in use and each persistence id's sequence numbers. Every
+   * opening batch repeats these facts, so that older segments can be deleted.
    */
   private void addCatalogue() {
     for (long live : index.liveSegments()) {
@@ -204,7 +210,7 @@ final class WalLog implements AutoCloseable {
     index.lost().forEach(control::addLost);
   }
 
-  /** Appends a mark, which proves that the last batch was durable, unless the log ends with one. */
+  /** Appends a mark, unless the log already ends with one. */
   void mark() throws IOException {
     if (!marked && hasRoomFor(BatchHeader.SECTOR)) {
       control.reset();

@@ -15,7 +15,8 @@ interface WalOperation {
 
   /**
    * Returns whether the operation fails with {@link WalFullException} as soon as the disk is full.
-   * Other operations, such as deletions, may use the segment's reserve until that is exhausted.
+   * Other operations, such as deletions, may still use the space that is reserved for them at the
+   * end of the current segment.
    */
   default boolean isRefusedWhenFull() {
     return false;

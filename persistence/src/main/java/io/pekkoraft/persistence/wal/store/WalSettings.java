@@ -13,11 +13,14 @@ import java.time.Duration;
  *
  * @param segmentSize the size of a segment file
  * @param maxBatchBytes the maximum bytes per flush. A batch always takes at least one write
- * @param idleMarkDelay the idle time after which a mark is appended to prove the last batch durable
- * @param rewriteBelow the fraction of live bytes below which a segment is rewritten
+ * @param idleMarkDelay how long the log is idle before it appends a mark. A mark is an empty batch
+ *     which proves that the batch before it was durable
+ * @param rewriteBelow a segment is rewritten when its remaining events fill less than this fraction
+ *     of it. Rewriting copies those events to the end of the log
  * @param rewriteSegments the minimum number of segments before rewriting starts
  * @param rewriteBytesPerSecond the rate limit for rewriting
- * @param maxQueuedBytes the queue size at which further writes wait unserialized
+ * @param maxQueuedBytes the size limit of the write queue. At the limit, further writes wait and
+ *     are not serialized yet
  * @param freeSpaceReserve the disk space that the log leaves free
  */
 public record WalSettings(
@@ -34,8 +37,8 @@ public record WalSettings(
   private static final String SECTION = "pekko-raft.persistence.journal";
 
   /**
-   * The lowest accepted rate. At this rate, the pause after copying the largest possible event
-   * already lasts days.
+   * The lowest accepted rate limit for rewriting. At this rate, the pause after copying the largest
+   * possible event already lasts days.
    */
   private static final long MIN_REWRITE_BYTES_PER_SECOND = 1000;
 

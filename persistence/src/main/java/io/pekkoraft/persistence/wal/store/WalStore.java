@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class WalStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
 
-  /** The number of events that a replay looks up and pins at a time. */
+  /**
+   * The number of events that a replay looks up at a time. Their segments cannot be deleted until
+   * the replay has read these events.
+   */
   static final int REPLAY_STEP = 512;
 
   private static final int REPLAY_WINDOW = 128 << 10;
@@ -60,9 +63,11 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Opens the log of the configured directory, verifying all of it, or creates it. Blocks.
+   * Opens and fully verifies the log in the configured directory, or creates a log if there is
+   * none. Blocks.
    *
-   * @throws WalException if the log is damaged, of another version, or not a log
+   * @throws WalException if the log is too damaged to open or has an unsupported version, or if the
+   *     directory holds other files instead of a log
    * @throws IOException if the storage fails, or the directory is in use
    */
   public static WalStore open(
@@ -124,7 +129,10 @@ public final class WalStore implements AutoCloseable {
     return RecordFormat.encodedLength(id.getBytes(UTF_8));
   }
 
-  /** Persists the results of a salvage, so that they survive a restart. */
+  /**
+   * Handles the damage that was found when the log was opened. It schedules copying the events out
+   * of the damaged segments, and records the losses so that they are still known after a restart.
+   */
   private void recordSalvage(RecoveredWal recovered) {
     deletions.evacuate(recovered.damaged());
     writeFindings(recovered.missing());
@@ -140,7 +148,10 @@ public final class WalStore implements AutoCloseable {
     writer.submit(new Operations.Findings(missing, stated));
   }
 
-  /** Returns the sorted ids that may have lost events. The empty id stands for all unknown ids. */
+  /**
+   * Returns the sorted ids that may have lost events. The empty string stands for all ids that the
+   * log does not know.
+   */
   public Set<String> lost() {
     return index.lost();
   }
@@ -151,7 +162,10 @@ public final class WalStore implements AutoCloseable {
     writer.submit(new Operations.Findings(Set.of(), outcome));
   }
 
-  /** Returns whether the id is rejected only because the log treats all unknown ids as lost. */
+  /**
+   * Returns whether the id is rejected only because the log does not know it. After some kinds of
+   * damage, the log assumes that every unknown id has lost events.
+   */
   public boolean isOnlySuspected(String persistenceId) {
     return index.isLost(persistenceId) && !index.lost().contains(persistenceId);
   }
@@ -180,7 +194,8 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Replaces all files that can hold the bytes of events which were deleted before this call.
+   * Starts a scrub, which physically erases the events that were deleted before this call. It
+   * replaces all files that may still hold their bytes.
    *
    * @return a future with the names of the files that were set aside after damage. Those files are
    *     not erased. The caller can cancel the scrub by completing the future. The future never
@@ -192,7 +207,10 @@ public final class WalStore implements AutoCloseable {
     return result;
   }
 
-  /** Visits each id with its highest sequence number, and the number up to which it is deleted. */
+  /**
+   * Visits each id with its highest sequence number, and the number up to which its events are
+   * deleted.
+   */
   public void forEachId(WalIndex.CatalogueVisitor visitor) {
     index.forEachId(visitor);
   }
@@ -285,8 +303,9 @@ public final class WalStore implements AutoCloseable {
     }
 
     /**
-     * Must be called after each index lookup. The buffer may extend past the earlier end of the
-     * log, and is stale if events have since been written or copied there.
+     * Must be called after each index lookup. The read-ahead buffer may contain bytes from beyond
+     * the end that the log had when the buffer was filled. Those bytes are stale if events have
+     * since been written or copied there.
      */
     void discardReadAhead() {
       FileWindow open = window;

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * grow with the load.
  *
  * <p>The writer is a task on an executor, and never runs concurrently with itself. Each run writes
- * one batch, so other tasks, such as the journal actor, can run in between. While those tasks keep
- * adding operations, the writer yields again before it writes, because a larger batch costs the
- * same single flush.
+ * one batch, so other tasks, such as the journal actor, can run in between. As long as those tasks
+ * keep adding operations, the writer postpones its write and yields to them, because a larger batch
+ * still needs only one flush.
  */
 final class WalWriter {
   private static final Logger LOG = LoggerFactory.getLogger(WalWriter.class);
@@ -192,8 +192,8 @@ final class WalWriter {
   }
 
   /**
-   * Returns whether the operation must be rejected for lack of space. While no next segment can be
-   * prepared, the end of the current segment is reserved for deletions.
+   * Returns whether the operation must be rejected for lack of space. As long as the next segment
+   * cannot be prepared, the end of the current segment is reserved for deletions.
    */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
@@ -229,7 +229,8 @@ final class WalWriter {
    * Makes room for a batch, and rolls over if necessary. Returns false if the next segment is
    * needed but not ready.
    *
-   * @param reserved the bytes that must remain after the batch, unless the next segment exists
+   * @param reserved the bytes that must remain free after the batch. They are not required if the
+   *     next segment is ready
    */
   private boolean makeRoom(int length, int reserved) throws IOException {
     log.open();
@@ -270,8 +271,8 @@ final class WalWriter {
   }
 
   /**
-   * Handles a failed preparation. A waiting batch uses the already prepared segment if it fits, and
-   * is rejected otherwise.
+   * Handles a failure to prepare the next segment. If a smaller segment was prepared earlier and
+   * the waiting batch fits into it, the batch uses that segment. Otherwise the batch is rejected.
    */
   void onPreparationFailed(Exception cause) {
     if (waitingForSegment) {
@@ -283,9 +284,9 @@ final class WalWriter {
   }
 
   /**
-   * Rejects the batch's writes and copies, and keeps its other operations, such as deletions, for
-   * another attempt. If the batch has no writes or copies, all its operations are rejected. The log
-   * is unchanged.
+   * Rejects the operations of the batch that write or copy events, and keeps the others, such as
+   * deletions, for another attempt. If the batch has no writes or copies, all its operations are
+   * rejected. The log is unchanged.
    */
   private void refuse(Exception cause) {
     if (!refusing) {
@@ -322,8 +323,8 @@ final class WalWriter {
   }
 
   /**
-   * Appends a mark if nothing was written since the timer was set, and otherwise restarts the
-   * timer.
+   * Appends a mark if nothing was written since the idle timer was set, and otherwise restarts the
+   * timer. A mark is an empty batch which proves that the batch before it was durable.
    */
   private void idle(long batchWhenArmed) {
     idleTimerArmed = false;
@@ -347,7 +348,7 @@ final class WalWriter {
     }
   }
 
-  /** Runs a task on the writer's executor, under its lock. */
+  /** Runs a task on the writer's executor, under the writer's lock. */
   void tell(Runnable notice) {
     if (!closed) {
       notices.add(notice);

@@ -5,8 +5,9 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the bytes that wait for the disk. At the limit, a task that would add more is held back
- * until some are written. All tasks run in the order of their arrival.
+ * Limits the number of bytes that wait to be written to the disk. At the limit, a task that would
+ * queue more bytes is held back until some have been written. All tasks run in the order of their
+ * arrival.
  */
 final class WriteBacklog {
   private final long limit;
