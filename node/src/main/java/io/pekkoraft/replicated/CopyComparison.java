@@ -177,8 +177,7 @@ final class CopyComparison {
     } else if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
       compareOrder(one, other, one.keySet(), other.keySet(), place);
       Place values = place.at("[*]");
-      if (areEqualInOrder(
-          one.keySet(), other.keySet())) { // the usual case, which needs no lookup by key
+      if (areEqualInOrder(one.keySet(), other.keySet())) { // usual case: no lookup by key
         compareInOrder(one.keySet(), other.keySet(), place, place.at("{*}"));
         compareInOrder(one.values(), other.values(), place, values);
       } else {

@@ -182,13 +182,15 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   // --- clients and operators
 
+  /**
+   * Passes the requests to the role. If this member's state machine has stopped, a request to skip
+   * the failed command is checked here first, because the leader cannot know whether that command
+   * was at fault.
+   */
   @Override
   public Role onProposals(NodeCommand.Proposals proposals) {
     List<ClientRequest> requests = proposals.requests();
-    if (subsystems.applying.stopped()
-        != null) { // A request to skip a command is checked here, because only this member knows
-                   // whether the command was at fault when its state machine stopped. The leader
-                   // cannot know that.
+    if (subsystems.applying.stopped() != null) {
       requests = new ArrayList<>(requests);
       requests.removeIf(subsystems.applying::rejectsSkip);
     }
