@@ -97,8 +97,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void
-      a_sleeping_group_keeps_its_leader_although_the_heartbeat_interval_is_a_third_of_the_timeout() {
+  void a_sleeping_group_keeps_its_leader_with_only_three_heartbeats_per_election_timeout() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 100 ms, election-timeout = 300 ms }"));
     awaitSleepOf(cluster.names());

@@ -88,8 +88,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void
-      a_mailbox_from_the_deployment_config_is_used_and_delivers_nothing_before_the_instance_starts() {
+  void a_mailbox_from_the_deployment_is_used_and_delivers_nothing_before_the_instance_starts() {
     ActorRef<Object> proxy =
         startPaused(
             RaftSingletonActor.of(listener, "one")
