@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space. It drops the segments that have no live (not deleted) events. If a segment
- * has only a few live events, it copies them to the end of the log, so that a group that rarely
- * writes does not keep old segments on the disk.
+ * Reclaims disk space. It drops the segments that have no live (not deleted) events. It also copies
+ * the last few live events of a nearly empty segment to the end of the log. Otherwise a group that
+ * rarely writes would keep old segments on the disk.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
