@@ -44,7 +44,7 @@ class PublishedPomsTest {
     return texts;
   }
 
-  /** Returns the directory of each module with a jar, by the name of its artifact. */
+  /** Maps the artifact id of each module that builds a jar to the module's directory. */
   private static Map<String, String> modules() throws Exception {
     Map<String, String> modules = new TreeMap<>();
     for (String module : select(ROOT, "/project/modules/module[not(contains(., 'starters'))]")) {
@@ -70,7 +70,10 @@ class PublishedPomsTest {
     return all;
   }
 
-  /** Returns the Scala libraries that a module brings, with those of the modules below it. */
+  /**
+   * Returns the Scala 3 names of the Scala libraries that a module depends on, directly or through
+   * other modules.
+   */
   private static Set<String> scala3Libraries(String module) throws Exception {
     Set<String> libraries = new TreeSet<>();
     for (String artifact : brought("pekko-raft-" + module)) {
@@ -136,7 +139,10 @@ class PublishedPomsTest {
         .noneMatch(name -> name.matches(".*(server|picocli|http|logback).*"));
   }
 
-  /** RocksDB, for example, would add 92 MB to existing projects and to the server's archive. */
+  /**
+   * A new library burdens all users of the released artifact. RocksDB, for example, would add 92 MB
+   * to their projects and to the server's archive.
+   */
   @Test
   void the_released_artifact_brings_all_our_classes_and_no_new_library() throws Exception {
     assertThat(brought("pekko-raft-cluster-bootstrap"))
@@ -168,7 +174,7 @@ class PublishedPomsTest {
   }
 
   @Test
-  void the_bom_lists_every_artifact_and_the_starters_also_with_their_released_type()
+  void the_bom_lists_every_artifact_and_lists_each_starter_again_with_the_type_pom()
       throws Exception {
     List<String> starters =
         select(POMS, "/project/modules/module[.!='bom']").stream()
@@ -184,7 +190,10 @@ class PublishedPomsTest {
         .containsExactlyInAnyOrderElementsOf(starters);
   }
 
-  /** A project that names a starter with the type {@code pom} does not get its jar. */
+  /**
+   * A project that depends on a starter with the type {@code pom} does not get the starter's jar,
+   * so it would miss any code in that jar.
+   */
   @Test
   void no_starter_has_code() throws Exception {
     assertThat(select(POMS, "/project/modules/module"))

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  *
  * <p>A line {@code ## Title} starts a section, and the lines before a file's first section are left
  * out. A comment describes the settings that follow it, up to the next empty line or comment. A
- * comment that no setting follows introduces its section. Comments are Markdown, in which indented
- * lines are code and the names of pages become links.
+ * comment with no setting after it is the introduction to its section. Comments are Markdown, in
+ * which indented lines are code and the names of pages become links.
  */
 final class ConfigurationPage {
   private static final Pattern SETTING = Pattern.compile("(\\S+) = (.*)");

@@ -81,7 +81,10 @@ class DocumentedBlocksTest {
     return Page.all().stream().flatMap(page -> page.find(pattern).stream()).toList();
   }
 
-  /** {@code DocumentedExamplesTest} compares the blocks that name their source. */
+  /**
+   * {@code DocumentedExamplesTest} compares a block with the source file that it names, so a block
+   * that names none would go unchecked.
+   */
   @Test
   void every_block_of_java_names_its_source() throws IOException {
     assertThat(onAllPages("(?s)(?<!-->\n)```java\n(.*?)```")).isEmpty();

@@ -27,7 +27,7 @@ class DocumentedNamesTest {
   private static final CommandLine RAFT = new CommandLine(new RaftCommand());
   private static final Config PACKAGED = ConfigFactory.defaultReference();
 
-  /** The user chooses the names in these sections. */
+  /** Matches the configuration sections in which the user chooses the keys. */
   private static final Pattern OPEN =
       Pattern.compile(
           "pekko\\.(actor\\.(serializers|serialization-bindings)|management\\.health-checks)\\..*"
@@ -98,11 +98,14 @@ class DocumentedNamesTest {
     return script.substring(0, script.indexOf("--help)"));
   }
 
-  /** Returns the help of the subcommand that a command line names, which has to exist. */
+  /**
+   * Returns the help of the subcommand that a command line names. Fails if that subcommand does not
+   * exist.
+   */
   private static String helpOfRaft(List<String> words) {
     int first = 1;
     while (first < words.size() && words.get(first).startsWith("--")) {
-      first += 2; // with its value
+      first += 2; // skips the option and its value
     }
     Map<String, CommandLine> commands = RAFT.getSubcommands();
     if (first >= words.size()) {

@@ -71,7 +71,9 @@ class DocumentedSettingsTest {
             .filter(path -> !path.startsWith("pekko-raft.system-services."))
             .toList();
     assertThat(generate().described())
-        .as("the settings that stand on one line, below a \"##\" heading and a comment")
+        .as(
+            "the described settings: each must be on one line, below a \"##\" heading and a"
+                + " comment")
         .containsExactlyInAnyOrderElementsOf(settings);
   }
 }

@@ -120,7 +120,7 @@ class ApplicationsIT {
         Program.of(
                 java,
                 "-Xmx256m",
-                // As docs/setup.md says.
+                // docs/setup.md recommends these two options.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
                 // With a parallelism below two, as on a small machine, the common pool is not used.

@@ -70,7 +70,7 @@ class ArchiveIT {
     return program(command).output();
   }
 
-  /** The sample configuration, with addresses on this machine. */
+  /** Writes the sample configuration with addresses on this machine, and returns its path. */
   private static String configuration(String id, List<Integer> ports) throws IOException {
     String text = Files.readString(home().resolve("conf/node.conf"));
     for (int i = 0; i < 3; i++) {
@@ -139,7 +139,8 @@ class ArchiveIT {
 
   @Test
   void a_restarted_server_uses_its_cds_archive_unless_the_archive_is_damaged() throws Exception {
-    // Copy to a path without spaces, because Java 17 cannot archive jars whose path has one.
+    // Copy to a path without spaces, because Java 17 cannot archive jars whose path contains a
+    // space.
     run("cp", "-R", home().toString(), "plain");
     Path cache = Files.createDirectory(temp.resolve("own cache"));
     List<Integer> ports = FreePorts.take(2);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CartsClassArchiveIT {
 
   @Test
-  void a_node_of_the_image_loads_its_classes_from_the_archive(@TempDir Path app)
+  void a_node_started_from_the_image_loads_its_classes_from_the_archive(@TempDir Path app)
       throws IOException {
     assertThat(Files.readString(CartsSample.file("Dockerfile")))
         .contains("RUN archive-classes /app", "CLASSPATH=\"/app/carts-1.jar:/app/*\"");

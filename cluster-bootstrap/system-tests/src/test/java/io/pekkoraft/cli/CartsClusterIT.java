@@ -48,7 +48,7 @@ class CartsClusterIT {
   }
 
   @Test
-  void a_client_with_a_wrong_list_is_expelled_and_all_carts_answer_again() {
+  void a_client_with_a_wrong_list_of_members_is_expelled_and_all_carts_answer_again() {
     machines.awaitReady();
     shoppers.fill(client, 0);
 
@@ -70,7 +70,8 @@ class CartsClusterIT {
     MEMBERS.forEach(this::start);
 
     awaitExpulsionOfD("it is not a member of the Cluster that the log serves");
-    shoppers.fillAndCount(client, 2); // The oldest member ends if it has handed over to d.
+    shoppers.fillAndCount(
+        client, 2); // Uses c, because a exits if it has handed its singletons to d.
   }
 
   @Test

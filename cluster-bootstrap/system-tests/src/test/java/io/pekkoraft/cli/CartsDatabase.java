@@ -41,7 +41,7 @@ final class CartsDatabase implements AutoCloseable {
     }
   }
 
-  /** Returns the plugin's settings as options of a JVM. */
+  /** Returns the plugin's settings as JVM options. */
   List<String> settings() {
     String slick = "-Dpekko-persistence-jdbc.shared-databases.slick.";
     return List.of(
@@ -88,8 +88,8 @@ final class CartsDatabase implements AutoCloseable {
   }
 
   /**
-   * Changes the name of a cart's product X to the empty string, which the HTTP routes would reject.
-   * In CBOR, 6158 is "X" and 60 is "".
+   * Renames the product X to the empty string in a cart's stored events. It uses SQL, because the
+   * HTTP routes would reject that name. In CBOR, 6158 is "X" and 60 is "".
    */
   void removeNameOfX(String persistenceId) {
     server.query(

@@ -45,7 +45,7 @@ class CartsDisastersIT {
 
   /**
    * Dissimilar names, which spread the carts over the partitions. Names that differ only in their
-   * last character would share one.
+   * last character would fall into the same partition.
    */
   private static final List<String> CARTS = List.of("ann", "bob", "carol", "dave", "erin", "frank");
 

@@ -32,7 +32,10 @@ class CartsIT {
   private static final int B = 1;
   private static final int D = 3;
 
-  /** Keeps the Cluster from taking a slow node for a dead one on a busy machine. */
+  /**
+   * Long timeouts, so that the Cluster does not mistake a slow node for a dead one on a busy
+   * machine.
+   */
   private static final String PATIENT =
       "-Dpekko-raft.election-timeout=2s -Dpekko-raft.downing.stop-after=8s";
 

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The directory {@code /app} of the sample's image, with the jars and their class archive. */
+/**
+ * The directory {@code /app} of the Docker image of {@code examples/carts}. It holds the jars and
+ * their class data sharing archive.
+ */
 record CartsImage(Path app) {
 
   /** Runs the steps of the Dockerfile in an existing directory, without a container. */

@@ -26,7 +26,10 @@ final class CartsLoad implements AutoCloseable {
     writers.forEach(writer -> new Thread(writer::write, writer.path).start());
   }
 
-  /** Waits until each cart confirms another write, and checks that it has all confirmed ones. */
+  /**
+   * Waits until each cart confirms another write, and checks that the cart contains all its
+   * confirmed products.
+   */
   void requireConfirmedWrites() {
     for (Writer writer : writers) {
       int before = writer.confirmed.size();

@@ -30,7 +30,7 @@ final class CartsMachines {
     return new CartsClient(httpPort);
   }
 
-  /** Returns the port of a node's remoting. */
+  /** Returns a node's remoting port. */
   int port(String id) {
     return port + IDS.indexOf(id);
   }

@@ -75,7 +75,7 @@ class CartsMoveIT {
     killAndShop(0);
     client.awaitAnswer(1, "/carts/42", "200 {\"items\":{}}");
 
-    pods.runBackupJob(); // The first pod that it tries is down.
+    pods.runBackupJob(); // The job tries pod 0 first, which is down.
     shoppers.fillAfterBackup(client, 1);
     rebuildFromFirstPod("Back up and restore");
     killAndShop(0);
@@ -104,7 +104,7 @@ class CartsMoveIT {
       Waiting.until("a snapshot", () -> database.count("snapshot") == 1, node::output);
     }
     database.removeNameOfX("Cart|42");
-    database.addState("Customer|ann"); // The manual erases it with the cart.
+    database.addState("Customer|ann"); // The manual's erase command names this state too.
   }
 
   private void importFrom(CartsDatabase database) throws IOException {
@@ -178,8 +178,8 @@ class CartsMoveIT {
   }
 
   /**
-   * Derives pause, reset and resume from the manual's {@code skip} command, the only one that the
-   * manual shows with arguments.
+   * Pauses, resets and resumes the projection. The three commands are derived from {@code skip},
+   * because the manual shows arguments only for that command.
    */
   private void replayProjection() throws IOException {
     String skip = Procedure.of(JOURNAL).command("raft journal skip");
@@ -190,8 +190,8 @@ class CartsMoveIT {
   }
 
   /**
-   * Follows the restore or the recovery procedure. They differ only in the command that the one-off
-   * pod runs.
+   * Follows the restore or the recovery procedure. The two differ only in the command that they run
+   * in a temporary pod.
    */
   private void rebuildFromFirstPod(String heading) throws IOException {
     Procedure procedure = Procedure.of(KUBERNETES, heading);
@@ -215,8 +215,8 @@ class CartsMoveIT {
   }
 
   /**
-   * Returns a command from a page of the manual, ready to run in the first pod. It gets the address
-   * and the configuration of that pod.
+   * Returns a command from a page of the manual, ready to run in the first pod. The command is
+   * adapted to the address and the configuration of that pod.
    */
   private Program follow(String page, String beginning) throws IOException {
     return pods.exec(

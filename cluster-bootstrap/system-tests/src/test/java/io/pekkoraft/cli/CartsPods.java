@@ -21,9 +21,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Runs the StatefulSet of the carts as processes, with the command and the variables of its
- * manifest. Each start of a pod gets a new loopback address, which needs Linux. Only the ports, the
- * paths, the name server and the size of the JVM differ from Kubernetes.
+ * Runs the StatefulSet of {@code examples/carts} as local processes, with the command and the
+ * variables of its manifest. Each start of a pod gets a new loopback address, which needs Linux.
+ * Only the ports, the paths, the name server and the size of the JVM differ from Kubernetes.
  */
 final class CartsPods implements AutoCloseable {
   private static final String NAMESPACE = "shop";
@@ -69,7 +69,7 @@ final class CartsPods implements AutoCloseable {
     return volumes.resolve("data-carts-" + pod);
   }
 
-  /** Returns the host and port of a pod's remoting. */
+  /** Returns a pod's remoting host and port. */
   String remoting(int pod) {
     return address(pod) + ":" + port;
   }
@@ -88,7 +88,10 @@ final class CartsPods implements AutoCloseable {
     start(pod, "java " + command().group(2));
   }
 
-  /** Starts a pod with another command, whose JVM gets the application's options. */
+  /**
+   * Starts a pod with the given command instead of the manifest's. The JVM still gets the
+   * application's options.
+   */
   void start(int pod, String command) {
     addresses.put(pod, "127.0.1." + (10 + running.started().size()));
     Map<String, String> fields =
@@ -185,7 +188,7 @@ final class CartsPods implements AutoCloseable {
     return Pattern.compile(pattern).matcher(manifest).results().findFirst().orElseThrow().group(1);
   }
 
-  /** Does what {@code kubectl exec} does. */
+  /** Returns a program that runs a command as if in the pod, like {@code kubectl exec}. */
   Program exec(int pod, String command) {
     return withSecret(CartsSample.typed(command))
         .variable("POD_IP", address(pod))
@@ -197,7 +200,9 @@ final class CartsPods implements AutoCloseable {
     return exec(pod, command).output();
   }
 
-  /** Runs a pod that mounts the backups and the first member's volume. It has to succeed. */
+  /**
+   * Runs a pod that mounts the backups and the first member's volume. Its command has to succeed.
+   */
   void runJob(String command) throws IOException {
     job(command).output();
   }

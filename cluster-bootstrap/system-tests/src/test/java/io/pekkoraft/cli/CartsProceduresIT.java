@@ -36,7 +36,9 @@ class CartsProceduresIT {
   private static final String LOST_MAJORITY = "operations/lost-majority.md";
   private static final Pattern ADDRESS = Pattern.compile("host = carts-(.), port = 2551");
 
-  /** The timeouts keep a slow node from being taken for a dead one on a busy machine. */
+  /**
+   * The timeouts are long, so that a slow node on a busy machine is not mistaken for a dead one.
+   */
   private static final String SETTINGS =
       """
       include classpath("local.conf")
@@ -57,7 +59,7 @@ class CartsProceduresIT {
   }
 
   @Test
-  void members_are_added_refilled_removed_recovered_and_replaced() throws IOException {
+  void the_carts_survive_member_changes_a_lost_disk_and_a_recovery() throws IOException {
     form();
 
     addD();
@@ -116,7 +118,8 @@ class CartsProceduresIT {
     assertThat(type("a", rebuild.replace("|tea", "|product-1")))
         .contains("stopped the running entities Product|product-1");
 
-    // A product that had kept its state would ignore the replay, and count only this cart.
+    // If the product entity had kept its old state in memory, it would have ignored the replayed
+    // events, and its total would include only this new cart.
     client.putUntilConfirmed(0, "/carts/late/product-1", 100);
     client.awaitAnswer(
         0, "/products/product-1", "200 {\"inCarts\":" + (CartsShoppers.CARTS + 100) + "}");

@@ -22,7 +22,7 @@ final class CartsSample {
         .collect(joining(":"));
   }
 
-  /** Returns a small JVM with one node. */
+  /** Returns a program that runs one node in a small JVM. */
   static Program node(List<String> furtherJars, List<String> options) {
     return Program.ofJdk("java")
         .with("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")

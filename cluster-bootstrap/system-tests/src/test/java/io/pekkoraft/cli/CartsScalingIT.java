@@ -40,7 +40,7 @@ class CartsScalingIT {
   private final List<Writer> writers = IntStream.range(0, 6).mapToObj(Writer::new).toList();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-  /** The pods that get requests, as the endpoints of a Service. */
+  /** The pods that get requests. This list stands in for the endpoints of a Kubernetes Service. */
   private volatile List<Integer> inService = MEMBERS;
 
   private volatile boolean isEnding;
@@ -122,8 +122,8 @@ class CartsScalingIT {
   }
 
   /**
-   * Allows one timeout for each message that Cluster Sharding has dropped. Whatever the journal,
-   * Sharding drops a message that arrives just as its shard begins to move.
+   * Allows one timeout for each message that Cluster Sharding has dropped. Sharding drops a message
+   * that arrives just as its shard begins to move, no matter which journal is in use.
    */
   private void assertOnlyShardingHasDroppedRequests() {
     String logs = pods.logs();

@@ -23,7 +23,7 @@ class CartsScriptTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"restore absent --into data --id a", "recover absent", "log verify absent"})
-  void an_offline_command_gets_no_member_option(String command) {
+  void the_script_does_not_add_the_member_option_to_an_offline_command(String command) {
     assertThat(raft(command)).contains("absent").doesNotContain("--member");
   }
 

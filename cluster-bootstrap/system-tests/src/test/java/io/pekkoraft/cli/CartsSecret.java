@@ -21,7 +21,10 @@ record CartsSecret(Path directory) {
     return new CartsSecret(directory);
   }
 
-  /** Returns the options that replace the paths at which a pod mounts the key stores. */
+  /**
+   * Returns the JVM options that point to these key stores instead of the paths that a real pod
+   * would mount.
+   */
   List<String> javaOptions() {
     String engine = "-Dpekko.remote.artery.ssl.config-ssl-engine.";
     return List.of(

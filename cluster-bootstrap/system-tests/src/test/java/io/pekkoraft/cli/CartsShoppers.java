@@ -46,8 +46,8 @@ final class CartsShoppers {
   }
 
   /**
-   * Puts the number first, to spread the carts over the partitions. Names that differ only in their
-   * last character would share one.
+   * Starts the cart's name with its number, to spread the carts over the partitions. Names that
+   * differ only in their last character would fall into the same partition.
    */
   private static String path(int cart, String product) {
     return "/carts/" + cart + "-cart/" + product;

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Plays procedures on {@code examples/carts} under load, with a step left out, done twice, done on
- * the wrong node, or interrupted. No confirmed write may be lost, and each refusal has to say what
- * to do. {@code SlipsTest} has the slips that the simulation can run.
+ * Runs operating procedures on {@code examples/carts} under load, and makes an operator's mistakes
+ * (slips): a step is left out, done twice, done on the wrong node, or interrupted. No confirmed
+ * write may be lost, and each refusal has to say what to do. {@code SlipsTest} covers the mistakes
+ * that can be tested in the simulator.
  *
  * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
  * -Dit.test=CartsSlipsIT}, and append {@code #METHOD} for one case.
@@ -30,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 class CartsSlipsIT {
-  /** The timeouts keep a slow node from being taken for a dead one on a busy machine. */
+  /**
+   * The timeouts are long, so that a slow node on a busy machine is not mistaken for a dead one.
+   */
   private static final List<String> OPTIONS =
       List.of(
           "-Dconfig.resource=local.conf",
@@ -61,7 +64,7 @@ class CartsSlipsIT {
   }
 
   @Test
-  void a_lost_disk_is_restored_from_a_backup_while_the_others_serve() throws IOException {
+  void restoring_one_node_from_a_backup_while_the_others_serve_loses_no_write() throws IOException {
     Files.createDirectory(directory.resolve("backups"));
     done("backup backups" + ask);
     load.requireConfirmedWrites();
@@ -84,7 +87,8 @@ class CartsSlipsIT {
   }
 
   @Test
-  void a_needless_recovery_is_interrupted_repeated_and_taken_back() throws IOException {
+  void a_needless_recovery_loses_no_write_when_it_is_interrupted_repeated_and_undone()
+      throws IOException {
     machines.kill("c");
     try (RunningProgram recovery = raft("recover c").start()) {
       Waiting.await("the recovery writes")
@@ -107,7 +111,7 @@ class CartsSlipsIT {
   }
 
   @Test
-  void members_are_changed_too_early_with_wrong_ids_and_twice() {
+  void premature_mistaken_or_repeated_member_changes_lose_no_write() {
     done("init" + ask);
     assertThat(refused("replace c d --wait 3" + ask)).contains("d has not asked to join");
     machines.kill("c");

@@ -160,7 +160,7 @@ class ClusterIT {
 
     SplittableRandom random = new SplittableRandom(7);
     boolean elected = true;
-    // A busy machine can cause a spurious election, but hardly in every round.
+    // A busy machine can cause a spurious election, but is unlikely to do so in every round.
     for (int round = 0; elected && round < 5; round++) {
       long term = term(node);
       for (int i = 0; i < 20; i++) {

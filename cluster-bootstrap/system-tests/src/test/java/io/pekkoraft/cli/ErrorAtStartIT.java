@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A process exits after a fatal startup error, even if its actor system is already running. {@code
  * RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either is
- * sufficient, so the test fails only if both miss the error.
+ * sufficient, so the test fails only if neither of them reacts to the error.
  */
 @Tag("slow")
 class ErrorAtStartIT {

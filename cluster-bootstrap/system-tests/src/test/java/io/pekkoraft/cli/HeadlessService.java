@@ -37,7 +37,7 @@ final class HeadlessService implements AutoCloseable {
     new Thread(this::serve, "headless-service").start();
   }
 
-  /** Returns the options with which Pekko's resolver asks only this server. */
+  /** Returns the JVM options that make Pekko's resolver ask only this server. */
   List<String> javaOptions() {
     String resolver = "-Dpekko.io.dns.async-dns.";
     return List.of(

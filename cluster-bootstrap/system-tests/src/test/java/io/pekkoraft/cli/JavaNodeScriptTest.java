@@ -89,8 +89,8 @@ class JavaNodeScriptTest {
   }
 
   /**
-   * Returns the JVM option that records classes for a CDS archive, without its numeric suffix;
-   * empty if the script passes none.
+   * Returns the JVM option that records classes for a class data sharing (CDS) archive, without the
+   * numeric suffix of its file name. The list is empty if the script passes no such option.
    */
   private List<String> archive(Map<String, String> environment, String command) {
     return run(0, environment, "raft", command).stream()

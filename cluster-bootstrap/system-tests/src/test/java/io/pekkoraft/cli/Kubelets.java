@@ -19,7 +19,10 @@ final class Kubelets {
           + ":spec.nodeName,:spec.containers[0].image,:metadata.deletionTimestamp,"
           + ":status.conditions[?(@.type==\"Ready\")].status'";
 
-  /** The time lies in the past, so that {@code minReadySeconds} does not slow the test down. */
+  /**
+   * The command that reports a pod's readiness. Its {@code lastTransitionTime} is in the past, so
+   * that {@code minReadySeconds} does not slow the test down.
+   */
   private static final String REPORT =
       """
       kubectl patch pod %s --subresource=status -p '{"status": {"phase": "Running", "conditions":
@@ -46,7 +49,7 @@ final class Kubelets {
     return pods.stream().filter(pod -> pod.isReady() && !pod.isEnding()).count();
   }
 
-  /** Returns the names of the pods that have ended, in that order. */
+  /** Returns the names of the pods that have ended, in the order in which they ended. */
   List<String> ended() {
     return ended;
   }

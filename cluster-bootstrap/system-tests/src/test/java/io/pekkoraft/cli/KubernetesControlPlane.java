@@ -15,8 +15,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Kubernetes' real API server, controllers and scheduler on loopback. Each of three zones has one
- * machine and some volumes, which exist only as objects, so no container runs.
+ * Runs Kubernetes' real API server, controllers and scheduler on loopback. Each of three zones has
+ * one machine and some volumes. The machines and volumes exist only as API objects, so no container
+ * runs.
  */
 final class KubernetesControlPlane implements AutoCloseable {
   private static final int VOLUMES_PER_ZONE = 10;

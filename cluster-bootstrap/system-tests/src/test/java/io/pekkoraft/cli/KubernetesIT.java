@@ -66,7 +66,7 @@ class KubernetesIT {
   }
 
   @Test
-  void a_rollout_stops_no_second_member_while_a_machine_is_down() throws IOException {
+  void a_rollout_does_not_stop_another_member_while_a_machine_is_down() throws IOException {
     deploy(MANIFEST);
     kubelets.loseMachineOf("carts-0");
     cluster.type("kubectl set image statefulset/carts carts=second");
@@ -97,7 +97,7 @@ class KubernetesIT {
   }
 
   @Test
-  void the_servers_can_switch_to_the_script() throws IOException {
+  void the_stateful_set_of_the_servers_can_switch_to_the_roll_out_script() throws IOException {
     deploy("docs/operations/kubernetes.yaml");
     assertThat(rollOut("raft").run().output()).contains("First set its updateStrategy");
 
@@ -128,7 +128,7 @@ class KubernetesIT {
   }
 
   @Test
-  void the_secret_of_the_manual_has_the_keys_that_the_pods_read() throws IOException {
+  void the_kubernetes_secret_from_the_manual_has_the_keys_that_the_pods_read() throws IOException {
     CartsSecret.createIn(home);
     cluster
         .shell(manual.command("kubectl create secret generic carts-tls"))

@@ -35,7 +35,10 @@ class LocalClusterIT {
 
   private RunningProgram unansweredLoad;
 
-  /** Starts a load against a closed port early, so that its timeout overlaps with the test. */
+  /**
+   * Starts the load tool against a closed port. The tool starts before the test, so that it waits
+   * for its timeout while the test runs.
+   */
   @BeforeEach
   void startLoadAgainstClosedPort(@TempDir Path other) throws IOException {
     reservedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

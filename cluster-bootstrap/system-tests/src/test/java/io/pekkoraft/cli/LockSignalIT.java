@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LockSignalIT {
   /**
-   * A child that ignores SIGTERM and runs until its file is deleted. Its parent shell exits on
-   * SIGTERM.
+   * A script that starts a child process, which ignores SIGTERM and runs until the file {@code $0}
+   * is deleted. The script's own shell exits on SIGTERM.
    */
   private static final String WORKER =
       "(trap '' TERM; echo runs; while [ -e \"$0\" ]; do sleep 0.1; done) & wait";

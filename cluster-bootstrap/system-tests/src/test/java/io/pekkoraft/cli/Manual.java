@@ -39,7 +39,7 @@ final class Manual implements AutoCloseable {
 
   /**
    * @param page the page's path, relative to the project root
-   * @param directory has to be empty
+   * @param directory the directory in which the commands run, which has to be empty
    */
   Manual(String page, Path directory) throws IOException {
     this.directory = directory;
@@ -53,7 +53,7 @@ final class Manual implements AutoCloseable {
         Files.copy(script, bin.resolve(script.getFileName()));
       }
     }
-    Files.writeString(bin.resolve("java-node"), javaNode()); // it stays executable
+    Files.writeString(bin.resolve("java-node"), javaNode()); // the copied script stays executable
   }
 
   /**

@@ -73,7 +73,7 @@ class ManualIT {
   }
 
   @Test
-  void the_examples_of_the_command_line_print_what_their_comments_say() throws Exception {
+  void the_command_line_examples_print_the_output_shown_in_their_comments() throws Exception {
     Page page = Page.of("docs/cli.md");
     try (Manual manual = new Manual(page.name(), directory)) {
       manual.begin("bin/run-cluster --nodes 1").awaitOutput("==> leader: ");
@@ -207,7 +207,7 @@ class ManualIT {
     manual.begin("bin/run-node c --join");
     assertThat(manual.type("bin/raft add c")).endsWith("c votes");
 
-    manual.type("rm -r data/d"); // it was removed
+    manual.type("rm -r data/d"); // d was removed from the group earlier
     manual.begin("bin/run-node d --join --learner");
     assertThat(manual.type("bin/raft add d --learner"))
         .containsPattern("d (learns|will learn)$"); // The node may not have started yet.
@@ -224,7 +224,10 @@ class ManualIT {
         .containsPattern("w +witness ");
   }
 
-  /** Runs the commands for applications against the server, which has a single group. */
+  /**
+   * Runs the commands that the manual shows for an application. Here they contact the server, which
+   * has a single group.
+   */
   private static void askAsApplication(Manual manual) throws Exception {
     manual.substitute("10.0.0.1:2551", "127.0.0.1:" + manual.port());
     Files.writeString(

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the application {@code other-libraries} with the class paths that Maven resolves for it, and
- * again with single jars replaced by old versions. The test needs {@link Postgresql}.
+ * Runs the application {@code other-libraries} with the class paths that Maven resolves for it.
+ * Some tests replace one jar with an old version. The test needs {@link Postgresql}.
  *
  * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
  * -Dit.test=OtherLibrariesIT}.
@@ -106,7 +106,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void pekko_1_0_is_refused_for_downing() throws IOException {
+  void downing_refuses_to_start_with_pekko_1_0() throws IOException {
     assertRefused(
         shop(classPath("pekko-1.0"), "-Dconfig.resource=downing.conf").with("journal"),
         "downing by the log needs Pekko 1.1.0 or newer",
@@ -114,7 +114,7 @@ class OtherLibrariesIT {
   }
 
   @Test
-  void an_old_jdbc_plugin_is_refused_for_an_import() throws IOException {
+  void an_import_refuses_to_start_with_an_old_jdbc_plugin() throws IOException {
     assertRefused(
         shop(classPath("pekko-1.0")).with("import"),
         "needs pekko-persistence-jdbc 1.1.0 or newer",

@@ -110,7 +110,7 @@ class PrometheusIT {
             .formatted(ALERTS, String.join("\", \"", nodes)));
     return Program.of(
             PROGRAMS.resolve("prometheus"),
-            "--config.file=prometheus.yml", // Debian's build has other defaults
+            "--config.file=prometheus.yml", // Debian's build has different default paths
             "--storage.tsdb.path=series",
             "--web.listen-address=127.0.0.1:" + port)
         .in(home)

@@ -160,7 +160,7 @@ class RaftCommandIT {
       Waiting.until("the first waits", () -> waiters("queue") == 1, first::output);
       try (RunningProgram second = lock("queue", "5m", "echo runs; exec sleep 600")) {
         Waiting.until("the second waits", () -> waiters("queue") == 2, second::output);
-        first.awaitOutput("waiting for queue"); // its first request has ended
+        first.awaitOutput("waiting for queue"); // by now, its first request has timed out
         node.send(node.request(ann).DELETE()).close();
         assertThat(owners("queue")).singleElement().asString().contains("-" + first.pid() + "-");
 
@@ -188,7 +188,8 @@ class RaftCommandIT {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void a_watch_outlives_its_node_and_health_fails_without_a_majority() throws Exception {
+  void a_watch_survives_the_loss_of_its_node_and_the_health_check_fails_without_a_majority()
+      throws Exception {
     assertThat(raft("health").done()).contains(" leads.");
     raft("put", "--map=w", "k", "1").done();
     try (RunningProgram watch =

@@ -109,7 +109,7 @@ class AllGroupsToolTest {
     awaitHealth("Healthy");
     Surveyor page = new Surveyor(Objects.requireNonNull(running.get("a")));
     Systems.await(
-        "the page hears both members",
+        "the status page gets answers from both members",
         () -> page.survey(a).toCompletableFuture().join().answers().size() == 2);
   }
 
@@ -135,7 +135,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void add_applies_to_a_group_of_any_name_unless_it_was_formed_on_selected_nodes() {
+  void the_add_command_covers_all_groups_except_those_formed_on_selected_nodes() {
     PekkoRaft a = start("a", systems.members("a"));
     a.start("order", new Counter());
     a.start("order-placement", new Counter());
@@ -206,7 +206,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void remove_names_the_groups_that_no_process_has_started_since_a_restart() {
+  void the_remove_command_reports_stored_groups_that_no_process_runs() {
     PekkoRaft before = start("a", systems.members("a"));
     for (String group : List.of("counter", "tenant")) {
       before.start(group, new Counter()).whenReady(PATIENCE).toCompletableFuture().join();
@@ -303,7 +303,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void remove_drains_a_storage_node_first_and_commands_cover_remote_partitions() {
+  void a_storage_node_is_drained_before_its_removal_and_commands_reach_partitions_on_other_nodes() {
     String placed =
         """
         include classpath("pekko-raft-journal.conf")
@@ -387,7 +387,8 @@ class AllGroupsToolTest {
   }
 
   /**
-   * Starts a node at log level WARNING, which the tool needs to find an actor system by its port.
+   * Starts a node at log level WARNING. The tool can find an actor system by its port only if Pekko
+   * logs warnings.
    */
   private PekkoRaft start(String id, String settings) {
     ActorSystem<Void> system = systems.start(id, settings + "pekko.loglevel = WARNING");

@@ -24,7 +24,7 @@ public enum Damage {
     String name = String.valueOf(file.getFileName());
     try (Storage directory = disk.open(Objects.requireNonNull(file.getParent()))) {
       byte[] bytes = read(directory, name);
-      int used = bytes.length; // a segment of the log ends in zeros
+      int used = bytes.length; // excludes the zeros at the end of a log segment
       while (used > 0 && bytes[used - 1] == 0) {
         used--;
       }

@@ -143,7 +143,7 @@ class DamagedFileTest {
 
   @ParameterizedTest
   @CsvSource({"3, pekko-raft.node.readmission = by-operator", "1, ''"})
-  void a_damaged_member_needs_an_operator_if_readmission_is_manual_or_it_is_alone(
+  void a_damaged_member_needs_an_operator_if_readmission_is_manual_or_the_group_has_no_other_member(
       int processes, String settings) throws IOException {
     try (ApplicationCluster cluster = cluster(processes, settings)) {
       Set<Path> before = files(cluster, "a", DATA).keySet();

@@ -13,7 +13,10 @@ import java.util.List;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.junit.jupiter.api.Test;
 
-/** Messages to a stopped member must not crowd out the application's dead letters. */
+/**
+ * Pekko logs only a limited number of dead letters, so messages to a stopped member must not crowd
+ * out those of the application.
+ */
 class DeadLettersTest {
 
   @Test

@@ -24,7 +24,10 @@ final class GroupProcesses implements AutoCloseable {
   static final List<String> IDS = List.of("a", "b", "c");
   static final Duration PATIENCE = Duration.ofMinutes(4);
 
-  /** Each sleeping group wakes once in this time, and each idle client polls once. */
+  /**
+   * An idle group sleeps, which means that it sends no heartbeats. Within this time, each sleeping
+   * group wakes once and each idle client polls once.
+   */
   static final Duration SLEEP_CYCLE = Duration.ofSeconds(30);
 
   /** How the groups are formed, and what they do when they are idle. */
@@ -65,7 +68,7 @@ final class GroupProcesses implements AutoCloseable {
     }
   }
 
-  /** The processes with members that have not been killed, in the order of {@link #IDS}. */
+  /** Returns the member processes that have not been killed, in the order of {@link #IDS}. */
   List<Running> members() {
     return List.copyOf(members);
   }
@@ -118,7 +121,10 @@ final class GroupProcesses implements AutoCloseable {
     var unused = sum(members.subList(1, members.size()), "hand-over", groups);
   }
 
-  /** Returns the heap per additional member, given the total heap in bytes with one group. */
+  /**
+   * Returns the heap in KiB that each additional member takes. {@code heapOfOne} is the total heap
+   * of the processes in bytes, measured while they ran only one group.
+   */
   double kibOfEachMember(int groups, long heapOfOne) throws InterruptedException {
     return (sum("heap", groups) - heapOfOne) / 1024.0 / members.size() / (groups - 1);
   }
@@ -127,7 +133,10 @@ final class GroupProcesses implements AutoCloseable {
     return sum(List.of(asked), question, groups);
   }
 
-  /** Asks the processes with members about their first groups, and adds up the answers. */
+  /**
+   * Asks each member process a question about the first {@code groups} groups, and adds up the
+   * answers.
+   */
   long sum(String question, int groups) throws InterruptedException {
     return sum(members, question, groups);
   }

@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of {@link GroupProcesses} that has no members. It answers each line of its input with
- * one number.
+ * A process that {@link GroupProcesses} starts, with remote clients and no members. It answers each
+ * line of its input with one number.
  */
 public final class IdleClientsProcess {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -47,7 +47,10 @@ public final class IdleClientsProcess {
     Runtime.getRuntime().halt(0);
   }
 
-  /** Each question first opens the missing clients of the first {@code count} groups. */
+  /**
+   * Answers a question, after opening a client for each of the first {@code count} groups that has
+   * none yet.
+   */
   private long answer(String question, int count) {
     while (clients.size() < count) {
       clients.add(DistantGroup.find(system, "g" + clients.size()));

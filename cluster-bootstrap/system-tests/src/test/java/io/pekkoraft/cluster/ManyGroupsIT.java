@@ -52,7 +52,7 @@ class ManyGroupsIT {
   }
 
   @Test
-  void sleeping_groups_detect_a_kill_and_elect_new_leaders() throws Exception {
+  void sleeping_groups_elect_new_leaders_after_a_process_is_killed() throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, Kind.DEFAULT)) {
       killLeaderOfMost(processes);
       processes.awaitLeaders(GROUPS, FAILOVER);
@@ -70,7 +70,8 @@ class ManyGroupsIT {
   }
 
   @Test
-  void busy_groups_serve_8000_outstanding_writes_and_all_go_on_afterwards() throws Exception {
+  void busy_groups_serve_8000_outstanding_writes_and_all_accept_writes_afterwards()
+      throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, Kind.SLEEPING)) {
       processes.awaitLeaders(BUSY_GROUPS);
       processes.handOver(BUSY_GROUPS);

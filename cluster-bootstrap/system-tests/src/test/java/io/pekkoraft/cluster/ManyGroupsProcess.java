@@ -28,7 +28,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
-/** A process of {@link GroupProcesses}. It answers each line of its input with one number. */
+/**
+ * A process that {@link GroupProcesses} starts, with one member of each group. It answers each line
+ * of its input with one number.
+ */
 public final class ManyGroupsProcess {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final byte[] COMMAND = new byte[256];
@@ -66,7 +69,10 @@ public final class ManyGroupsProcess {
     Runtime.getRuntime().halt(0);
   }
 
-  /** Each question is about the first {@code count} groups. */
+  /**
+   * Answers a question about the first {@code count} groups, after starting any that do not run
+   * yet.
+   */
   private long answer(String question, int count) throws InterruptedException {
     while (groups.size() < count) {
       groups.add(raft.start("g" + groups.size(), new Stateless()));
@@ -126,7 +132,7 @@ public final class ManyGroupsProcess {
     return rate;
   }
 
-  /** Writers that each send the next command when the last one is committed. */
+  /** A set of writers. Each sends its next command when its previous one is committed. */
   private static final class Load {
     final AtomicLong committed = new AtomicLong();
     final CountDownLatch writers;

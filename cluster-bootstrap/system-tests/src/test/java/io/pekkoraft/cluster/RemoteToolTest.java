@@ -39,7 +39,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code bin/raft} against an application that embeds groups and has no HTTP server. */
 @Tag("slow")
 class RemoteToolTest {
-  /** The tool can find an actor system by its port only if Pekko logs warnings, as by default. */
+  /**
+   * The tool can find an actor system by its port only if Pekko logs warnings, which it does by
+   * default.
+   */
   private static final String LOG_WARNINGS = "pekko.loglevel = WARNING\n";
 
   private static final String JOINS = LOG_WARNINGS + "pekko-raft.node.join = true\n";
@@ -207,10 +210,10 @@ class RemoteToolTest {
       Systems.count(a, "first");
       Systems.await(
           "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
-      Systems.await("c follows", () -> a.leadership() != null || b.leadership() != null);
+      Systems.await("a or b leads", () -> a.leadership() != null || b.leadership() != null);
       // A new leader learns of the failure only from c's heartbeat reply.
       Systems.await(
-          "the leader has heard of it",
+          "the leader has heard of the failure",
           () -> raft(systems, "a", "why").text().contains("c says: "));
       assertDone("c says: applying has stopped", raft(systems, "a", "why"));
 
@@ -230,7 +233,7 @@ class RemoteToolTest {
   }
 
   @Test
-  void a_process_that_has_yet_to_join_can_be_made_a_learner() {
+  void a_process_that_has_not_joined_yet_can_be_made_a_learner() {
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       form(systems, "");
       assertDone("d will learn", raft(systems, "b", "add", "d", "--learner"));
@@ -248,7 +251,7 @@ class RemoteToolTest {
   }
 
   @Test
-  void several_groups_are_all_shown_unless_one_is_named() {
+  void all_groups_are_shown_unless_one_is_named() {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", LOG_WARNINGS));
       Result none = raft(systems, "a", "members");

@@ -46,9 +46,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that the current build opens data directories written by earlier releases. Each release
- * has the directories of three crashed nodes. See {@code src/test/compatibility/StoredData.java},
- * which created them, for their contents.
+ * Checks that the current build opens data directories written by earlier releases. For each
+ * release, the test data holds the directories of three crashed nodes. {@code
+ * src/test/compatibility/StoredData.java} created them and shows what they contain.
  */
 @Tag("slow")
 class StoredDataTest {
@@ -164,8 +164,10 @@ class StoredDataTest {
 
       RaftGroup d = groups.get(3);
       Systems.await("a is removed", () -> remove(d, "a"));
-      // Nodes b and c are a majority, so d may get the reply before it gets the entry.
-      Systems.await("d knows it", () -> configuration(d).member(NodeId.of("a")) == null);
+      // Nodes b and c are a majority, so d may get the reply before it gets the entry that removes
+      // a.
+      Systems.await(
+          "d knows that a is removed", () -> configuration(d).member(NodeId.of("a")) == null);
       assertThat(configuration(d).members())
           .extracting(member -> member.id().value())
           .containsExactly("b", "c", "d");
@@ -209,7 +211,9 @@ class StoredDataTest {
     return text;
   }
 
-  /** An application's own persistent actor, which only recovers. */
+  /**
+   * An application's own persistent actor, which only replays its stored events and writes none.
+   */
   private static final class Notes extends AbstractPersistentActor {
     private final CompletableFuture<String> recovered;
     private String notes = "";

@@ -44,8 +44,8 @@ class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /**
-   * Each item exists under both names: "early" was written before node d's snapshot, "late" after
-   * it.
+   * Each kind of stored item, such as a map or a lock, exists under both names. The "early" items
+   * were written before node d's snapshot, and the "late" ones after it.
    */
   private static final List<String> NAMES = List.of("early", "late");
 
@@ -134,9 +134,9 @@ class StoredGroupsTest {
   }
 
   /**
-   * Checks that the group has read the size limit for idempotency keys, which is stored since
-   * 0.4.0. The keys fill less than a quarter of the configured 2 MiB, so a group without a stored
-   * limit would keep its initial limit instead of adopting the setting.
+   * Checks that the group has read the size limit for idempotency keys, which releases from 0.4.0
+   * on store in the data. The limit of 2 MiB cannot come from this test's setting: a group adopts
+   * the setting only when its keys fill a quarter of it, and these keys fill less.
    */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;

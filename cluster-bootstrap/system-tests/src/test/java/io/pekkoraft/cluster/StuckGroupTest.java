@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades a group that got stuck under release 0.2.0, because Jackson cannot read one of its
- * commands. {@code src/test/compatibility/StuckGroup.java} created the data directories.
+ * Upgrades a group that got stuck under release 0.2.0 at a command that Jackson cannot read. {@code
+ * src/test/compatibility/StuckGroup.java} created the data directories.
  */
 @Tag("slow")
 class StuckGroupTest {

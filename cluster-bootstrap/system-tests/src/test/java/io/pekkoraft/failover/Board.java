@@ -5,7 +5,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/** A lock and a condition with which a test updates and awaits the state of its child processes. */
+/**
+ * A lock and a condition that guard a test's view of its child processes. The test uses them to
+ * update that view and to wait for it to change.
+ */
 public final class Board {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();

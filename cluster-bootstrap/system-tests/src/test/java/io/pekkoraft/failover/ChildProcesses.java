@@ -24,7 +24,10 @@ public final class ChildProcesses extends ProcessSet<String, ChildProcess> {
         .collect(joining(", "));
   }
 
-  /** Starts a node of the journal, which keeps its output and RocksDB's library in {@code home}. */
+  /**
+   * Starts a node that runs the journal. The node keeps its log output and RocksDB's native library
+   * in {@code home}.
+   */
   public void startJournal(
       String id, Class<?> main, String settings, Path home, Consumer<Report> reports)
       throws IOException {
@@ -40,7 +43,10 @@ public final class ChildProcesses extends ProcessSet<String, ChildProcess> {
     current().forEach(process -> process.tell(line));
   }
 
-  /** Removes the nodes' processes, kills them at the same time, and reads their last reports. */
+  /**
+   * Removes the nodes' processes from this set, kills them at the same time, and reads their last
+   * reports.
+   */
   public void kill(List<String> ids, Duration patience) {
     List<ChildProcess> killed = ids.stream().map(this::remove).toList();
     killed.forEach(ChildProcess::kill);

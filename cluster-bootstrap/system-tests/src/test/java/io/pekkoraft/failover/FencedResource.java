@@ -10,7 +10,10 @@ import java.net.Socket;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An instance's connection to the {@link FencedResourceServer}. Used by one thread at a time. */
+/**
+ * The connection from a singleton instance or a lock owner to the {@link FencedResourceServer}.
+ * Used by one thread at a time.
+ */
 final class FencedResource implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 1000;
 
@@ -25,7 +28,7 @@ final class FencedResource implements AutoCloseable {
   }
 
   /**
-   * @param address as {@code host:port}; empty if there is no resource
+   * @param address the server's address as {@code host:port}; empty if there is no resource
    */
   static FencedResource at(String address) {
     return at(address, "instance");

@@ -14,8 +14,9 @@ import java.util.Map;
 
 /**
  * A process that serves fenced resources: it keeps the highest token for each resource, and refuses
- * lower tokens. Its argument is the address to listen on. It reports its {@code port}, and then
- * each {@code access} with time, token, instance, question, result and resource name.
+ * lower tokens. Its argument is the address to listen on. It prints a {@link Report} of its {@code
+ * port}, and then one for each {@code access}. An access report has the time, the token, the
+ * client's name, the request's id, the result and the resource's name.
  */
 public final class FencedResourceServer {
   private final Map<String, Long> highest = new HashMap<>();

@@ -62,7 +62,10 @@ public final class HolderProcess {
     }
   }
 
-  /** Reports when the group has applied the earlier requests of this process. */
+  /**
+   * Writes to a counter, and prints the report when the write completes. By then the group has also
+   * applied the earlier requests of this process.
+   */
   private static void write(RaftStructures shared, String report) {
     var unused =
         shared.counter("c").add(1, PATIENCE).thenRun(() -> Report.say(report, System.nanoTime()));

@@ -51,7 +51,7 @@ final class Instance extends AbstractBehavior<String> {
 
     /**
      * @param token called at each start; returns a greater value for each later instance
-     * @param holds tests whether this node considers the lease with a given token valid
+     * @param holds tests whether, in this node's view, the lease with a given token is still valid
      */
     Behavior<String> behavior(LongSupplier token, LongPredicate holds) {
       return Behaviors.setup(

@@ -10,9 +10,9 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A client process that acquires locks, and writes to each lock's resource until its token is
- * refused. It never checks whether it still holds the lock, which simulates a process that freezes
- * between that check and its write.
+ * A client process that acquires locks, and writes to each lock's resource until the resource
+ * refuses the fencing token. It never checks whether it still holds the lock. This simulates a
+ * process that freezes between that check and its write.
  *
  * <p>Arguments: its name, its own host, the time to live in milliseconds, the resource's address,
  * the number of locks, and the members' addresses.

@@ -98,12 +98,15 @@ public final class NodeProcess {
     return ready;
   }
 
-  /** True if the instance of this name runs, or ran, on this node. */
+  /** True if the singleton instance with this name runs, or ran, on this node. */
   public boolean hosts(String instance) {
     return instance.startsWith(id() + "/");
   }
 
-  /** Returns the instance that last answered this node; empty after {@link #forgetAnswer}. */
+  /**
+   * Returns the name of the singleton instance that last answered this node; empty after {@link
+   * #forgetAnswer}.
+   */
   public String answeredBy() {
     return answeredBy;
   }

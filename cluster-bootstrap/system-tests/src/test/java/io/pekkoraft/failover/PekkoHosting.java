@@ -14,7 +14,10 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** Pekko's own Cluster Singleton, with the split brain resolver that Pekko's docs recommend. */
+/**
+ * Hosts the singleton with Pekko's own Cluster Singleton, and uses the split brain resolver that
+ * Pekko's docs recommend.
+ */
 final class PekkoHosting implements Hosting {
   /** The downing provider, which every application with Cluster Singleton has to configure. */
   static final String SETTINGS =
@@ -48,7 +51,10 @@ final class PekkoHosting implements Hosting {
             .formatted(node.host(node.node()), node.port(node.node()), seeds, SETTINGS));
   }
 
-  /** Starts the singleton. Pekko has no tokens, so an instance uses its start time as its token. */
+  /**
+   * Starts the singleton. Pekko has no fencing tokens, so an instance uses its start time as its
+   * token.
+   */
   static Hosting start(ActorSystem<?> system, NodeArguments node, Instance.Factory instances) {
     SingletonActor<String> singleton =
         SingletonActor.of(instances.behavior(System::nanoTime, token -> true), "shown")

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A request to the singleton. It is sent as a string, which needs no serializer configuration.
  *
- * @param id unique over all users of a run, without spaces
+ * @param id an id without spaces, which is unique among all questions of a test run
  * @param holdMillis how long the handler blocks
  * @param replyTo path of the actor that waits for the {@link Answer}
  */

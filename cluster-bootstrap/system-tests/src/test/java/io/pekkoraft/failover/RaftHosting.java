@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** {@link RaftSingleton}, in actor systems without Pekko Cluster. */
+/** Hosts the singleton with {@link RaftSingleton}, in actor systems without Pekko Cluster. */
 final class RaftHosting implements Hosting {
   private static final String SINGLETON = "shown";
 

@@ -32,7 +32,7 @@ class RollingHoldersIT {
   private final List<Integer> ports = FreePorts.take(IDS.size());
   private final ChildProcesses processes = new ChildProcesses();
 
-  /** The time of the latest report, keyed by process id and report kind. */
+  /** The time of the latest report, keyed by node id and report kind. */
   private final Map<String, Long> reported = new ConcurrentHashMap<>();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -61,7 +61,9 @@ class RollingHoldersIT {
         assertThat(took)
             .as("the %s of %s", held, id)
             .isBetween(Duration.ZERO, Duration.ofSeconds(1));
-        assertThat(got - take(id, "lost-" + held)).as("the old holder lost it first").isPositive();
+        assertThat(got - take(id, "lost-" + held))
+            .as("the old holder gave up before the new one took over")
+            .isPositive();
       }
       processes.get(id).awaitEnd(Waiting.PATIENCE);
       start(id);

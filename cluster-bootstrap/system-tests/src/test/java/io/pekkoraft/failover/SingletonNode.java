@@ -20,7 +20,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *   <li>{@code burst COUNT}: sends that many questions at once
  *   <li>{@code hold MILLIS}: sends one question whose handler blocks for that time
  *   <li>{@code look}: reports {@code answered} at the next answer, from any instance
- *   <li>{@code standing ID}: reports {@code standing} with ID, complete, leads, term
+ *   <li>{@code standing ID}: reports {@code standing} with ID and this node's {@link
+ *       Hosting.Standing}
  *   <li>{@code lead ID}: transfers the leadership to node ID, if this node is the leader
  *   <li>{@code flush ID}: reports {@code flushed} with ID
  * </ul>

@@ -33,9 +33,9 @@ public final class SingletonNodes implements AutoCloseable {
    *
    * @param members the {@code host:port} of each node in {@link #IDS}
    * @param wrappers the command prefix of each node, by id; see {@link ChildProcess#start}
-   * @param directory for the nodes' data and logs
-   * @param resource as in {@link NodeArguments}
-   * @param others as in {@link NodeProcess}
+   * @param directory the directory for the nodes' data and logs
+   * @param resource the address of the {@link FencedResourceServer}; empty if there is none
+   * @param others receives the reports that {@link NodeProcess} does not handle
    */
   public SingletonNodes(
       Variant variant,
@@ -72,7 +72,7 @@ public final class SingletonNodes implements AutoCloseable {
     return Objects.requireNonNull(nodes.get(id), id);
   }
 
-  /** Returns the node that runs, or ran, the named instance. */
+  /** Returns the node that runs, or ran, the named singleton instance. */
   public NodeProcess hostOf(String instance) {
     return all().stream().filter(node -> node.hosts(instance)).findFirst().orElseThrow();
   }
@@ -86,7 +86,8 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /**
-   * Waits until the cluster is complete and the same instance answers all three nodes.
+   * Waits until all three nodes consider the cluster fully formed, and get their answers from the
+   * same singleton instance.
    *
    * @return the instance's name, or empty after the timeout
    */
@@ -119,8 +120,8 @@ public final class SingletonNodes implements AutoCloseable {
   }
 
   /**
-   * Returns whether all nodes have reported. If the cluster is complete, adds their instances to
-   * the list.
+   * Returns whether all nodes have reported. If they all consider the cluster fully formed, it also
+   * adds the instances that answered them to the list.
    */
   private boolean answered(String id, List<String> instances) {
     if (!all().stream().allMatch(n -> n.standingId().equals(id) && !n.answeredBy().isEmpty())) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends questions to the singleton through this node's proxy, and reports {@code answered} whenever
- * a different instance answers. It uses its own thread, because Pekko's timers have a resolution of
- * 10 ms.
+ * an answer comes from a different singleton instance than the previous answer. It uses its own
+ * thread, because Pekko's timers have a resolution of 10 ms.
  */
 final class User {
   private final ActorRef<String> proxy;

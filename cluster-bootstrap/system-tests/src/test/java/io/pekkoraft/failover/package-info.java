@@ -1,8 +1,8 @@
 /**
- * Shared code of {@code compare.CompareFailover} and {@code torture.TortureSingleton}, which check
- * the speed and safety of singleton failover with real processes. {@code docs/performance.md}
- * explains how to run them. {@link SingletonNode} is one process, and {@link SingletonNodes}
- * controls three of them.
+ * Code shared by {@code compare.CompareFailover} and {@code torture.TortureSingleton}. These two
+ * programs check the speed and safety of singleton failover with real processes. {@code
+ * docs/performance.md} explains how to run them. {@link SingletonNode} is one process, and {@link
+ * SingletonNodes} controls three of them.
  */
 @NullMarked
 package io.pekkoraft.failover;

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Enables automatic sleep by pretending that a process has hosted many members. */
+/**
+ * Pretends that a process has hosted many members. By default, only such a process lets its idle
+ * groups sleep.
+ */
 public final class PastMembers {
   private PastMembers() {}
 

@@ -60,7 +60,8 @@ class ClusterFileTest {
   }
 
   @Test
-  void a_joined_node_with_data_stays_listed_and_gets_its_own_ports() throws IOException {
+  void a_node_that_has_joined_and_has_data_stays_listed_and_gets_its_own_ports()
+      throws IOException {
     Files.writeString(Files.createDirectory(data.resolve("e")).resolve("IDENTITY"), "e");
     ClusterFile.write(file, 4, 3551, 9081);
     assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c", "d", "e");

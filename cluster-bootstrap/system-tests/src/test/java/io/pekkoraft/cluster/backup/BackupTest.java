@@ -88,7 +88,9 @@ class BackupTest {
       long first = once(a);
       assertThat(Systems.count(b, "order 3")).isEqualTo(3);
 
-      Systems.await("both have it", () -> status(a).appliedIndex() == status(b).appliedIndex());
+      Systems.await(
+          "both members have applied the same entries",
+          () -> status(a).appliedIndex() == status(b).appliedIndex());
       long index = b.backup(file, TIMEOUT).toCompletableFuture().join();
       assertThat(BackupFile.verify(file).last().index()).isEqualTo(index);
       assertThatThrownBy(() -> b.backup(file, TIMEOUT).toCompletableFuture().join())
@@ -233,7 +235,9 @@ class BackupTest {
           .look()
           .toCompletableFuture()
           .join();
-      assertThat(files(backups)).as("another cluster leaves them alone").isEqualTo(own);
+      assertThat(files(backups))
+          .as("the backups after another cluster's schedule has run")
+          .isEqualTo(own);
     }
 
     Path newest = Collections.max(files(backups));
@@ -289,7 +293,10 @@ class BackupTest {
     assertThat(tried).containsExactly(0L, 1L, 3L, 7L, 15L, 25L, 35L);
   }
 
-  /** Runs an hourly schedule that keeps two backups. Returns its last report, empty on success. */
+  /**
+   * Runs an hourly schedule that keeps two backups. Returns its last report, which is empty on
+   * success.
+   */
   private static String schedule(RaftGroup group, Path backups, int firstHour, int lastHour) {
     Systems.await("the member leads", () -> group.leadership() != null);
     AtomicLong hours = new AtomicLong(firstHour);
@@ -352,8 +359,8 @@ class BackupTest {
       assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
           .contains("passed over: the backups from before", "bytes: " + all.get(3));
 
-      // The operator reverts to the first group. Its schedule writes no backups, because a
-      // restore would ignore them in favour of the later group's.
+      // The operator reverts to the first group. Its schedule writes no backups, because a restore
+      // would ignore them and use the backups of the later group.
       systems.kill("a");
       Files.move(systems.data("a"), directory.resolve("restored"));
       Files.move(directory.resolve("a.kept-1"), systems.data("a"));
@@ -383,7 +390,8 @@ class BackupTest {
   }
 
   @Test
-  void a_file_given_as_a_directory_is_reported_and_vice_versa() throws Exception {
+  void a_restore_reports_a_file_in_place_of_a_directory_and_a_directory_in_place_of_a_file()
+      throws Exception {
     Path file = backup();
     assertThat(restore(1, file, "--into", file, "--id", "b", "--replace"))
         .contains(file + " is a file: name a directory");

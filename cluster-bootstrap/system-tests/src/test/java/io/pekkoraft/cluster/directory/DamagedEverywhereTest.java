@@ -35,8 +35,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Damages each piece of a group's stored data on one random member, and checks that a recovery
- * loses no confirmed entry. {@code -Draft.damage.seeds=1000} runs more seeds.
+ * For each piece of a group's stored data, picks one member at random and damages that member's
+ * copy. Then it checks that a recovery loses no confirmed entry. {@code -Draft.damage.seeds=1000}
+ * runs more seeds.
  */
 @Tag("sweep")
 public class DamagedEverywhereTest {
@@ -47,7 +48,7 @@ public class DamagedEverywhereTest {
 
   private record Place(Path file, long offset) {}
 
-  /** The location of each piece of stored data, by name and member. */
+  /** The location of each piece ("part") of stored data, by the part's name and by member. */
   private static final class Parts {
     private final Map<String, Map<String, List<Place>>> places = new TreeMap<>();
 
@@ -112,7 +113,8 @@ public class DamagedEverywhereTest {
   }
 
   /**
-   * Collects the log's records. Entries are named by index, since batch numbers differ by member.
+   * Adds the log's records to the parts. A record with entries is named after its first entry's
+   * index, because its sequence number differs between members.
    */
   private record Events(Parts parts, Path data) implements LogInspection.Visitor {
     @Override
@@ -197,7 +199,7 @@ public class DamagedEverywhereTest {
     assertThat(ends(recovered, 1)).isEqualTo(intact);
   }
 
-  /** The snapshots of 'kv' end at 105 on a, 101 on b and 103 on c. */
+  /** The snapshots of 'kv' end at index 105 on node a, 101 on node b and 103 on node c. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -259,7 +261,7 @@ public class DamagedEverywhereTest {
   }
 
   @Test
-  void each_part_is_damaged_on_one_member_and_nothing_is_lost() throws Exception {
+  void nothing_is_lost_when_each_part_is_damaged_on_one_member() throws Exception {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path run = Files.createDirectory(directory.resolve("seed-" + seed));
       Release.V0_1_0.unpack("nodes.zip", run);

@@ -53,7 +53,8 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_directory_is_new_only_once_even_without_a_start_marker() throws IOException {
+  void a_group_directory_is_reported_as_new_only_the_first_time_even_without_a_start_marker()
+      throws IOException {
     try (DataDirectory data = open(temporary.resolve("data"), "a", 1)) {
       assertThat(data.group("counter").isNew()).isTrue();
       assertThat(data.group("counter").isNew()).isFalse();
@@ -61,8 +62,8 @@ class DataDirectoryTest {
   }
 
   /**
-   * Otherwise, on case-insensitive storage, the new group would find the old group's files, and the
-   * pending deletion would later remove the new files.
+   * If the deletion stayed pending on case-insensitive storage, the new group would find the old
+   * group's files, and the deletion would later remove the new group's files.
    */
   @Test
   void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case() throws IOException {
@@ -71,7 +72,8 @@ class DataDirectoryTest {
       data.group("counter").markStarted();
       data.markDeleted("counter");
     }
-    assumeTrue(!LocalDirectory.ignoresCase(path), "the name is refused there");
+    assumeTrue(
+        !LocalDirectory.ignoresCase(path), "the name is refused on case-insensitive storage");
     try (DataDirectory data = open(path, "a", 2)) {
       assertThat(data.group("Counter").wasStarted()).isFalse();
       assertThat(path.resolve("group-counter/STARTED")).doesNotExist();
@@ -79,8 +81,8 @@ class DataDirectoryTest {
   }
 
   /**
-   * If the name were accepted, the new group would use the other group's snapshots, or overwrite
-   * its deletion marker.
+   * If such a name were accepted, the new group would use the existing group's snapshots, or
+   * overwrite that group's deletion marker.
    */
   @Test
   void group_names_that_differ_only_in_case_are_rejected_on_a_case_insensitive_disk()
@@ -133,7 +135,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_second_owner_at_the_same_time_is_refused() throws IOException {
+  void a_directory_cannot_be_opened_while_it_is_in_use() throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory first = open(path, "a", 1)) {
       assertThat(first.path()).isEqualTo(path);
@@ -181,7 +183,9 @@ class DataDirectoryTest {
   @Test
   void the_error_for_a_directory_of_another_user_names_the_owner() throws IOException {
     Path foreign = Path.of("/srv");
-    assumeTrue(Files.isDirectory(foreign) && !Files.isWritable(foreign), "not root, and has /srv");
+    assumeTrue(
+        Files.isDirectory(foreign) && !Files.isWritable(foreign),
+        "the test needs /srv and a user other than root");
     refused(
         () -> open(foreign, "a", 1),
         "belongs to the user '" + Files.getOwner(foreign) + "', and this process may not");
@@ -281,7 +285,7 @@ class DataDirectoryTest {
     AtomicLong drawn = new AtomicLong(5);
     try (DataDirectory data = open(path, () -> drawn.addAndGet(1L << 32))) {
       for (int i = 0; i < 3; i++) {
-        data.replaceMember("kv"); // nothing is there yet that could be set aside
+        data.replaceMember("kv"); // the group has no data to set aside yet
         data.group("kv").markStarted();
         data.replaceMember("kv");
       }
@@ -328,7 +332,8 @@ class DataDirectoryTest {
   }
 
   @Test
-  void without_a_local_log_a_damaged_identity_file_must_still_name_the_node() throws IOException {
+  void without_a_local_log_a_damaged_identity_file_is_accepted_only_if_it_still_names_the_node()
+      throws IOException {
     Path path = temporary.resolve("data");
     open(path, "a", 1).close();
     Files.writeString(path.resolve("IDENTITY"), "?", StandardOpenOption.APPEND);

@@ -216,7 +216,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void the_plan_ranks_the_survivors_and_recovery_is_refused_for_an_intact_majority()
+  void the_plan_ranks_the_survivors_and_recovery_is_refused_if_a_majority_is_intact()
       throws Exception {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");

@@ -72,13 +72,16 @@ class LostMajorityWithStoresTest {
     return PekkoRaft.get(systems.start(id, more)).start("counter", store);
   }
 
-  /** Proposes the numbered commands, and waits until the member has flushed and applied them. */
+  /**
+   * Proposes the commands with the numbers {@code first} to {@code last}, and waits until the
+   * member has flushed and applied them.
+   */
   private static void count(RaftGroup member, int first, int last) {
     for (int i = first; i <= last; i++) {
       assertThat(Systems.count(member, "order " + i)).isEqualTo(i);
     }
     Systems.await(
-        "all is read back",
+        "a linearizable read is answered",
         () ->
             member
                     .read(new byte[0], ReadConsistency.linearizable(), TIMEOUT)
@@ -87,7 +90,7 @@ class LostMajorityWithStoresTest {
                 instanceof ReadOutcome.Answered);
     long index = status(member).commitIndex();
     Systems.await(
-        "all is durable",
+        "all committed entries are durable and applied",
         () -> Math.min(status(member).durableIndex(), status(member).appliedIndex()) >= index);
   }
 
@@ -99,7 +102,9 @@ class LostMajorityWithStoresTest {
   private static void commit(RaftGroup member, Path data) {
     List<String> before = descriptors(data);
     member.snapshot(TIMEOUT).toCompletableFuture().join();
-    Systems.await("the journal has the descriptor", () -> !before.containsAll(descriptors(data)));
+    Systems.await(
+        "the journal has the new snapshot descriptor",
+        () -> !before.containsAll(descriptors(data)));
   }
 
   private static List<String> descriptors(Path data) {
@@ -180,7 +185,7 @@ class LostMajorityWithStoresTest {
         lost.recoverInto(systems.data("a"), new Random(1)::nextLong);
       }
       RaftGroup recovered = start(systems, "a", "");
-      Systems.await("it says why it stops", () -> status(recovered).stopped() != null);
+      Systems.await("the member says why it stops", () -> status(recovered).stopped() != null);
       assertThat(recovered.propose(new byte[1], TIMEOUT).toCompletableFuture().join().toString())
           .contains("MemberFailed", "the log ends at", "recover");
       systems.kill("a");
@@ -194,7 +199,8 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void the_plan_reports_lost_entries_if_the_newest_store_is_not_listed_first() throws IOException {
+  void the_plan_reports_lost_entries_if_the_survivor_with_the_newest_store_is_not_listed_first()
+      throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");
@@ -300,7 +306,7 @@ class LostMajorityWithStoresTest {
       Files.move(systems.data("a"), directory.resolve("lost"));
 
       RaftGroup second = start(systems, "a", "");
-      Systems.await("it stops", () -> status(second).stopped() != null);
+      Systems.await("the member stops", () -> status(second).stopped() != null);
       assertThat(status(second).reason()).contains("store was written by", "bin/raft recover");
       assertThat(placeOf("a")).isSameAs(onlyCopy);
     }

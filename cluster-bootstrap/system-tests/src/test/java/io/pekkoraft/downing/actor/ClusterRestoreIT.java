@@ -32,8 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A Pekko Cluster with downing and the replicated journal loses its disks. The steps are those of
- * {@code docs/operations/backup.md} and {@code docs/operations/lost-majority.md}.
+ * Tests a restore and a recovery after a Pekko Cluster has lost its disks. The Cluster uses downing
+ * and the replicated journal. The steps are those of {@code docs/operations/backup.md} and {@code
+ * docs/operations/lost-majority.md}.
  */
 @Tag("extended")
 @Tag("downing")
@@ -155,7 +156,10 @@ class ClusterRestoreIT {
     }
   }
 
-  /** Waits for the survivor to catch up, because a recovery keeps only the writes that it has. */
+  /**
+   * Waits for the survivor to catch up, because a recovery keeps only the writes that the survivor
+   * has stored.
+   */
   private static void untilJournalIsOnDisk(GatedSystems nodes, int survivor) {
     long committed =
         IntStream.range(0, 3).mapToLong(i -> journal(nodes, i).commitIndex()).max().orElseThrow();

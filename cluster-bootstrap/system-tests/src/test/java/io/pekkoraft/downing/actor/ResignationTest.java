@@ -99,7 +99,7 @@ class ResignationTest {
   }
 
   @Test
-  void a_node_does_not_wait_for_a_leader_that_has_long_been_missing() {
+  void a_node_does_not_wait_for_a_leader_that_has_been_unreachable_for_a_long_time() {
     cluster.isolate("a");
     cluster.elapse(Duration.ofSeconds(5));
     leave();
@@ -107,7 +107,7 @@ class ResignationTest {
   }
 
   @Test
-  void a_node_does_not_wait_for_a_leader_if_no_other_node_stays() {
+  void a_node_does_not_wait_for_a_leader_if_all_nodes_shut_down() {
     leaver.prepareForFullShutdown();
     cluster.isolate("a");
     leave();

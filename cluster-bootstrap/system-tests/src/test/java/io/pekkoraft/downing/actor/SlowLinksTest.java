@@ -97,7 +97,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void nothing_pauses_while_all_round_trips_take_half_a_second() {
+  void no_node_pauses_while_all_round_trips_take_half_a_second() {
     long term = group().term();
     slowDown(flight -> true, 500);
     cluster.elapse(Duration.ofSeconds(30));
@@ -115,7 +115,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void a_leader_is_replaced_when_the_network_recovers_except_for_its_link() {
+  void a_leader_is_replaced_when_all_links_except_its_own_recover() {
     Set<Machine> recovered = new HashSet<>();
     cluster
         .network()
@@ -172,7 +172,7 @@ class SlowLinksTest {
     String leader = leader();
     cluster.elapse(Duration.ofSeconds(10));
     Machine machine = cluster.machine(leader);
-    // This leaves a gap in the answers that is longer than the election timeout.
+    // The added delay leaves the leader without answers for longer than the election timeout.
     cluster.network().delay(flight -> flight.to() == machine, Duration.ofMillis(700));
     cluster.elapse(Duration.ofSeconds(10));
     assertThat(group().term()).isEqualTo(term);

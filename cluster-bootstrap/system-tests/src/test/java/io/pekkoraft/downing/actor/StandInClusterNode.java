@@ -63,7 +63,10 @@ public final class StandInClusterNode implements ClusterMembership {
     view.put(self, true);
   }
 
-  /** Lets the group form, and then starts a node of one Cluster in each process. */
+  /**
+   * Lets the coordination group form, and then starts a node in each process. All these nodes join
+   * the same Cluster.
+   */
   static List<StandInClusterNode> startOnAll(
       ApplicationCluster cluster, Consumer<Expulsion> onExpulsion) {
     cluster.elapse(Duration.ofSeconds(5));
@@ -86,7 +89,10 @@ public final class StandInClusterNode implements ClusterMembership {
     return nodes;
   }
 
-  /** To be called before {@link #start}. An earlier node at this address is removed. */
+  /**
+   * Joins the Cluster of {@code seed}, and removes any earlier node at this node's address. Call it
+   * before {@link #start}.
+   */
   public void join(StandInClusterNode seed) {
     seed.view.replaceAll((node, isMember) -> isMember && !node.address().equals(self.address()));
     seed.view.put(self, true);
@@ -107,7 +113,10 @@ public final class StandInClusterNode implements ClusterMembership {
     system.classicSystem().stop(Adapter.toClassic(Objects.requireNonNull(actor)));
   }
 
-  /** Leaves the Cluster with a singleton that works until {@link #stop}. */
+  /**
+   * Leaves the Cluster while a singleton is still running on this node. The singleton runs until
+   * {@link #stop} is called.
+   */
   public void leaveBusy() {
     left.add(self);
     view.put(self, false);

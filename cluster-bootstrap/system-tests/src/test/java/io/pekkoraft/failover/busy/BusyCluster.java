@@ -23,8 +23,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three {@link BusyNode} processes, each of which sends 25 jobs a second. Both singletons begin on
- * node a. The Split Brain Resolver and Pekko's gossip are quicker than by default.
+ * Three {@link BusyNode} processes, each of which sends 25 jobs a second. Every job goes to two
+ * singletons, ours and Pekko's, which both start on node a. The Split Brain Resolver and Pekko's
+ * gossip are configured to be faster than their defaults.
  */
 public final class BusyCluster implements AutoCloseable {
   public static final List<String> IDS = List.of("a", "b", "c");
@@ -141,7 +142,10 @@ public final class BusyCluster implements AutoCloseable {
         () -> jobs(id).stream().skip(earlier).anyMatch(this::isHandled));
   }
 
-  /** Ends the load of a node, and waits until none of its jobs is under way. */
+  /**
+   * Stops a node from sending jobs, and waits until none of its jobs is still on the way to the
+   * singletons.
+   */
   void quiet(String id) {
     awaitService(id);
     synchronized (this) {
@@ -183,7 +187,7 @@ public final class BusyCluster implements AutoCloseable {
   /** The counts of both singletons. */
   public record Result(Counts ours, Counts pekkos) {}
 
-  /** Ends the load, checks that our singleton's timer still runs, and counts. */
+  /** Ends the load, checks that our singleton's timer still runs, and returns the counts. */
   public Result finish(String scenario) {
     List<String> alive = IDS.stream().filter(id -> process(id).isAlive()).toList();
     alive.forEach(this::quiet);

@@ -19,14 +19,17 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * A Cluster node that sends the same jobs to two singletons, as {@link BusyCluster} tells it. It
- * also runs on the classes of a release, so it uses only the released API.
+ * A Cluster node that sends each job from {@link BusyCluster} to two singletons. Some tests run
+ * this class with the jars of an earlier release, so it uses only the released API.
  */
 public final class BusyNode {
   static final String OURS = "ours";
   static final String PEKKOS = "pekkos";
 
-  /** How the singleton {@code ours} is started. The first three are the steps of a rolling move. */
+  /**
+   * How the singleton {@code ours} is started. The first three values are the steps of a {@link
+   * RollingMove} from Pekko's Cluster Singleton to {@link RaftSingleton}.
+   */
   public enum Stage {
     BEFORE_MOVE,
     FIRST_RELEASE,

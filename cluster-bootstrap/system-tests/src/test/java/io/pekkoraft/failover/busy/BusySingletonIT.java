@@ -38,7 +38,7 @@ class BusySingletonIT {
   }
 
   @Test
-  void a_crash_of_the_host_loses_no_more_than_with_pekko() throws IOException {
+  void a_crash_of_the_host_loses_no_more_messages_than_with_pekkos_singleton() throws IOException {
     cluster.start(Stage.RAFT_SINGLETON, Program.CLASS_PATH);
     cluster.quiet("a");
     cluster.process("a").end();
@@ -47,7 +47,8 @@ class BusySingletonIT {
   }
 
   @Test
-  void a_crash_of_the_leader_on_another_node_loses_nothing() throws IOException {
+  void no_message_is_lost_when_the_leader_crashes_and_another_node_hosts_the_singleton()
+      throws IOException {
     cluster.start(Stage.RAFT_SINGLETON, Program.CLASS_PATH);
     cluster.makeLeader("c");
     cluster.quiet("c");
@@ -70,7 +71,7 @@ class BusySingletonIT {
   }
 
   @Test
-  void a_full_stop_lets_the_instance_empty_its_mailbox() throws IOException {
+  void the_instance_empties_its_mailbox_when_all_nodes_shut_down() throws IOException {
     cluster.start(Stage.RAFT_SINGLETON, Program.CLASS_PATH);
     BusyCluster.IDS.forEach(cluster::quiet);
     fillMailboxes(120, Duration.ofMillis(50));
@@ -84,7 +85,8 @@ class BusySingletonIT {
   void a_rolling_migration_from_pekkos_singleton_never_runs_two_instances() throws IOException {
     cluster.start(Stage.BEFORE_MOVE, Program.CLASS_PATH);
     for (Stage stage : List.of(Stage.FIRST_RELEASE, Stage.SECOND_RELEASE)) {
-      // Update the first host last, so that its old instance coexists with updated nodes.
+      // Node a hosts the singleton at first. Update it last, so that its old instance runs while
+      // other nodes are already updated.
       for (String id : List.of("c", "b", "a")) {
         cluster.update(id, stage, Duration.ofSeconds(1));
       }
@@ -93,7 +95,7 @@ class BusySingletonIT {
     assertThat(noWorseThanPekko("rolling move").instances()).isGreaterThan(2);
   }
 
-  /** Returns when both singletons have begun a tenth of the jobs. */
+  /** Sends the jobs, and returns when both singletons have begun a tenth of them. */
   private void fillMailboxes(int jobs, Duration each) {
     List<Long> sent = Stream.generate(() -> cluster.send("a", each)).limit(jobs).toList();
     cluster.awaitHandled(sent.get(jobs / 10));
@@ -105,7 +107,9 @@ class BusySingletonIT {
     assertThat(ours.lost()).as("lost in %s", result).isLessThanOrEqualTo(result.pekkos().lost());
     assertThat(ours.repeated()).as("repeated messages").isZero();
     assertThat(ours.wrongTimers()).as("cancelled timers that arrived").isZero();
-    assertThat(ours.stepsBesideSuccessor()).as("steps beside a successor").isZero();
+    assertThat(ours.stepsBesideSuccessor())
+        .as("steps of work after a successor had started")
+        .isZero();
     return ours;
   }
 }

@@ -9,7 +9,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** The two releases of an application that {@code docs/singleton.md} shows. */
+/**
+ * The two releases in which an application moves from Pekko's Cluster Singleton to {@link
+ * RaftSingleton}. {@code docs/singleton.md} shows this code.
+ */
 final class RollingMove {
   private RollingMove() {}
 

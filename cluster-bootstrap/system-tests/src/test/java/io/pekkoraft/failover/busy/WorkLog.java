@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** The reports of all instances of one {@link Worker}. The class is thread-safe. */
 public final class WorkLog {
-  /** The faults of one singleton in one scenario. */
+  /** Counts what went wrong with one singleton in one scenario, and how many instances it had. */
   public record Counts(
       long lost, int repeated, int wrongTimers, long stepsBesideSuccessor, int instances) {}
 

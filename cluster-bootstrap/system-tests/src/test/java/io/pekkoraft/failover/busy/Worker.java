@@ -58,7 +58,8 @@ final class Worker extends AbstractBehavior<String> {
 
   private void work(String id, Duration time) {
     Report.say("handled", singleton, id);
-    // The cancellation is ahead of the timer in the mailbox, so the timer must never arrive.
+    // The cancellation reaches the mailbox before the timer fires, so the actor must never receive
+    // the timer's message.
     getContext().getSelf().tell("cancel " + id);
     timers.startSingleTimer("expired " + id, Duration.ofMillis(10));
     long end = System.nanoTime() + time.toNanos();

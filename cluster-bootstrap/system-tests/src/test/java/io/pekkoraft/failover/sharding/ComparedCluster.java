@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * database. Its methods inject the faults.
  *
  * <p>Before each fault, every node has a third of the entities and projections. The {@link #leader}
- * leads the groups and is also the oldest node, so it has the singletons and shard coordinators.
+ * leads the groups and is also the oldest node, so it hosts the singletons and shard coordinators.
  */
 final class ComparedCluster implements AutoCloseable {
   static final int SHARDS = 6;
@@ -32,7 +32,7 @@ final class ComparedCluster implements AutoCloseable {
   static final List<String> ENTITIES = ShardedNode.entities(SHARDS, true);
   static final int WRITE_EVERY_MILLIS = 70;
 
-  /** Steps that are played on a cluster. */
+  /** The steps that inject a fault into a cluster. */
   interface Script {
     void play(ComparedCluster cluster) throws Exception;
   }
@@ -78,7 +78,10 @@ final class ComparedCluster implements AutoCloseable {
     }
   }
 
-  /** Ends the previous fault, restarts the processes that have ended, and assigns the roles. */
+  /**
+   * Ends the previous fault, restarts the processes that have ended, and makes the oldest node the
+   * leader.
+   */
   void prepare() throws IOException, InterruptedException {
     network.heal();
     if (cluster.running().isEmpty()) {
@@ -128,10 +131,11 @@ final class ComparedCluster implements AutoCloseable {
   private void awaitAnswers() {
     long since = System.nanoTime();
     await(
-        "the remaining nodes are one Cluster that answers",
+        "the remaining nodes form one Cluster and its entities answer",
         () -> {
           List<String> running = cluster.running();
-          // The journal needs two nodes, which is no fault of the downing provider.
+          // With only one node left, the journal has no majority. The downing provider is not to
+          // blame for that, so only the entities without persistence have to answer.
           List<String> entities =
               ENTITIES.stream()
                   .filter(entity -> running.size() > 1 || entity.startsWith(Plain.PREFIX))
@@ -175,7 +179,8 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /**
-   * Delays the nodes' outgoing packets for 40 s, longer than a paused node waits before it stops.
+   * Congests the nodes' outgoing links for 40 s. That is longer than a node without a node lease
+   * waits before it stops its entities.
    */
   void congest(Congestion congestion, List<String> nodes) {
     if (nodes.size() < IDS.size()) {
@@ -188,7 +193,7 @@ final class ComparedCluster implements AutoCloseable {
     whileFrozen(node, () -> pass(seconds));
   }
 
-  @SuppressWarnings("try") // the resource is the fault
+  @SuppressWarnings("try") // the try block only limits how long the freeze lasts
   void whileFrozen(String node, Runnable steps) {
     faulted.add(node);
     try (Frozen frozen = Frozen.of(cluster.process(node).pid())) {
@@ -210,7 +215,7 @@ final class ComparedCluster implements AutoCloseable {
           default -> IDS;
         });
     shape.apply(network, order);
-    pass(10); // Pekko's failure detector has noticed it by then
+    pass(10); // long enough for Pekko's failure detector to notice the cut
   }
 
   void heal() throws IOException {
@@ -226,15 +231,19 @@ final class ComparedCluster implements AutoCloseable {
 
   /**
    * Restores the disks' speed once all entities have answered. With slow disks, persistent entities
-   * get requests faster than they can store them, and the growing queues would amplify random
-   * differences in the journal's election time.
+   * get requests faster than they can store them. If the disks stayed slow, the growing queues
+   * would turn a small random difference in the length of the journal's election into a large
+   * difference in the results.
    */
   void endSlowDisksAfterAnswersSince(long nanos) {
     await("all entities answer", () -> trace.answers(cluster.running(), ENTITIES, nanos));
     cluster.running().forEach(id -> cluster.process(id).tell("slow 0"));
   }
 
-  /** Keeps the node's shards of plain entities busy with the application's entity factory. */
+  /**
+   * Starts entities whose factory is slow, which keeps the node's shards of {@link Plain} entities
+   * busy for the given time.
+   */
   void startSlowEntities(int seconds, String node) {
     faulted.add(node);
     trace.entitiesAt(node).stream()
@@ -260,7 +269,7 @@ final class ComparedCluster implements AutoCloseable {
     awaitAnswers();
   }
 
-  /** Restarts the oldest node last, as Pekko advises. */
+  /** Restarts the nodes one by one. The oldest node comes last, as Pekko advises. */
   void rollingUpdate() throws IOException, InterruptedException {
     cluster.configure(downing, ++appVersion);
     for (String id : List.of(follower(), otherFollower(), leader)) {

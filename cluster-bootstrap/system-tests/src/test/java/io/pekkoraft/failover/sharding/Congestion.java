@@ -16,7 +16,8 @@ import java.util.Objects;
  * and keeps the link's queue filled, which works on a kernel without netem. Needs python3.
  *
  * @param delay the time that a packet waits in the queue
- * @param rise the ramp-up time of the delay; a sudden delay causes an election
+ * @param rise the time over which the delay grows to its full value; a sudden delay causes an
+ *     election
  */
 record Congestion(Duration delay, Duration rise) {
   private static final String FILL =
@@ -42,7 +43,9 @@ record Congestion(Duration delay, Duration rise) {
           os.system('tc qdisc del dev eth0 root')
       """;
 
-  /** Returns when the time is over and the queues are empty. */
+  /**
+   * Congests the nodes' links for the given time, and returns when their queues are empty again.
+   */
   void play(Namespaces network, List<String> nodes, Duration length) {
     List<RunningProgram> fillers = new ArrayList<>();
     try {

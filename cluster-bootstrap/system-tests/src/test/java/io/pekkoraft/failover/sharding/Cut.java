@@ -12,13 +12,13 @@ enum Cut {
   ONE_WAY,
   ONE_LINK,
   HALVES,
-  /** Only node 0 reaches the others. */
+  /** Only the links to and from node 0 work. */
   STAR,
   /** Each node's packets to the next node are dropped. */
   RING,
   ALL;
 
-  /** Drops packets until the network heals. The list gives the nodes their numbers. */
+  /** Drops packets until the network heals. A node's number is its index in the list. */
   void apply(Namespaces network, List<String> nodes) throws IOException {
     for (int from = 0; from < nodes.size(); from++) {
       for (int to = 0; to < nodes.size(); to++) {

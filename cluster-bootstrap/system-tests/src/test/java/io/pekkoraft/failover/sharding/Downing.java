@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 enum Downing {
   RAFT(Downing.LOG),
   RAFT_5S(Downing.LOG + "pekko-raft.downing.stop-after = 5 s\n"),
-  /** With the shortest waits, faults of a few seconds lead to stops and expulsions. */
+  /**
+   * Uses the shortest timeouts, so that a fault of a few seconds makes nodes stop their entities or
+   * gets them expelled.
+   */
   RAFT_IMPATIENT(Downing.LOG + "pekko-raft.downing { stop-after = 1 s, heal-within = 10 s }\n"),
   SBR(Downing.RESOLVER),
   SBR_TUNED(
@@ -22,11 +25,14 @@ enum Downing {
             sharded-daemon-process.keep-alive-interval = 1 s
           }
           """),
-  /** The first rolling restart of a switch from the Split Brain Resolver. */
+  /**
+   * A switch from the Split Brain Resolver to pekko-raft's downing takes three rolling restarts.
+   * These are the settings after the first one.
+   */
   SWITCH_PREPARED(Downing.RESOLVER + "pekko-raft.downing.mode = grant-only\n"),
-  /** The second rolling restart. */
+  /** The settings after the second rolling restart. */
   SWITCH_GATED(Downing.LOG + Downing.RESOLVER),
-  /** The third rolling restart. */
+  /** The settings after the third rolling restart. */
   SWITCHED(Downing.LOG + Downing.MIXED);
 
   private static final String LOG = "include required(classpath(\"pekko-raft-cluster.conf\"))\n";

@@ -12,12 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One row of {@link ResolverComparisonIT}.
+ * A fault that {@link ResolverComparisonIT} injects to compare pekko-raft's downing with the Split
+ * Brain Resolver. Each fault is one row in the table of results.
  *
- * @param differences the counts in which the resolver may be better, each with its reason
+ * @param differences the kinds of loss in which the resolver may do better, each with the reason
  */
 record Fault(String name, Script script, Map<Loss, Difference> differences) {
-  /** Cases in which the resolver stays better, marked with their numbers in docs/cluster.md. */
+  /**
+   * The known cases in which the resolver does better. Each {@code mark} is the number of the case
+   * in docs/cluster.md.
+   */
   enum Difference {
     /** Work pauses while the coordination group has no leader. */
     NO_LEADER("(1)", Long.MAX_VALUE),
@@ -26,17 +30,20 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
     SLOW_LEADER("(1)", 7_000),
 
     /**
-     * With either provider, a write can time out during the journal's election. A paused entity
-     * starts no further write, so it loses at most one.
+     * With either downing provider, a write can time out during the journal's election. With
+     * pekko-raft, an entity pauses meanwhile and starts no further write, so it loses at most one
+     * write.
      */
     OPEN_WRITES("(1)", ComparedCluster.SHARDS + 1),
 
-    /** A silent node is removed from the Cluster after 45 s instead of 25 s. */
+    /**
+     * pekko-raft removes a silent node from the Cluster after 45 s, and the resolver after 25 s.
+     */
     LATER_REMOVAL("(3)", 20_000 / ComparedCluster.WRITE_EVERY_MILLIS);
 
     final String mark;
 
-    /** By how much the count may exceed the resolver's. */
+    /** The amount by which pekko-raft's loss may exceed the resolver's. */
     final long most;
 
     Difference(String mark, long most) {
@@ -59,7 +66,10 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
     return except(Loss.WAIT_ELSEWHERE, Difference.NO_LEADER);
   }
 
-  /** Sharding sends messages to a node until it is removed, and only then buffers them. */
+  /**
+   * Allows more lost messages for a fault that leaves a node silent. Sharding keeps sending
+   * messages to that node until the Cluster removes it, and only then buffers them.
+   */
   private Fault silent() {
     return except(Loss.MESSAGES, Difference.LATER_REMOVAL);
   }

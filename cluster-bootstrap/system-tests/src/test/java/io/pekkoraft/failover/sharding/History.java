@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  */
 final class History {
   /**
-   * @param takenNanos when the entity took the message from its mailbox. The commands that it had
-   *     stashed during a write share the time of the write's confirmation
+   * @param takenNanos when the entity took the message from its mailbox. For a command that the
+   *     entity stashed during a write, this is the time at which it took the write's confirmation
    */
   record Handler(long takenNanos, long beganNanos) {}
 
@@ -128,7 +128,11 @@ final class History {
         .count();
   }
 
-  /** Returns whether the instance froze after its lease check, which the gate cannot prevent. */
+  /**
+   * Returns whether the instance froze after it had taken its last message, but before the handler
+   * began. The gate checks the node lease only when a message is taken, so it cannot stop such a
+   * late handler.
+   */
   private boolean wasFrozenInside(Instance instance) {
     return freezes.stream()
         .anyMatch(

@@ -24,7 +24,8 @@ class HistoryTest {
   }
 
   @Test
-  void the_lenient_check_allows_only_a_message_dequeued_before_the_successor_began() {
+  void
+      the_lenient_check_allows_a_late_handler_only_if_its_message_was_dequeued_before_the_successor_began() {
     move("x", 1);
     history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violationsOnAnyMachine()).isEmpty();
@@ -39,7 +40,7 @@ class HistoryTest {
   }
 
   @Test
-  void late_handlers_are_allowed_only_for_a_message_dequeued_before_the_freeze() {
+  void a_late_handler_is_allowed_only_if_its_message_was_dequeued_before_the_freeze_ended() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(19, 50), 1);

@@ -28,7 +28,8 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 
 /**
  * Pekko's exactly-once projections on PostgreSQL. Each instance copies the events of one {@link
- * Tally} into a table without a unique key, so that an event which it commits twice has two rows.
+ * Tally} into a table without a unique key, so an event that is committed twice appears as two
+ * rows.
  */
 final class JdbcProjections {
   static final String STOCK = "stock";
@@ -46,7 +47,10 @@ final class JdbcProjections {
       pekko.projection.jdbc.blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 8
       """;
 
-  /** Longer than the time between two events, so that each fault meets a running transaction. */
+  /**
+   * The duration of each transaction. It is longer than the time between two events, so that a
+   * transaction is running whenever a fault begins.
+   */
   static final Duration TRANSACTION = Duration.ofMillis(500);
 
   private record Session(Connection connection) implements JdbcSession {
@@ -144,7 +148,7 @@ final class JdbcProjections {
   private void createTables() throws SQLException {
     try (Connection connection = pool.getConnection();
         Statement statement = connection.createStatement()) {
-      statement.execute("SELECT pg_advisory_lock(1)"); // the nodes start together
+      statement.execute("SELECT pg_advisory_lock(1)"); // all nodes run this at the same time
       statement.execute("CREATE TABLE IF NOT EXISTS handled (projection TEXT, event TEXT)");
       JdbcProjection.createTablesIfNotExists(() -> Session.open(pool), system)
           .toCompletableFuture()

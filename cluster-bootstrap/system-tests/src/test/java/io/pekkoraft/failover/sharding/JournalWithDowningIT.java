@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the relays read /proc")
-@Timeout(value = 20, unit = TimeUnit.MINUTES) // each wait has a limit of its own
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // each wait has its own, shorter timeout
 class JournalWithDowningIT {
   private static final List<String> IDS = ShardedCluster.ids(3);
   private static final int SHARDS = 6;
@@ -96,7 +96,7 @@ class JournalWithDowningIT {
   }
 
   /** Injects the fault at the group's leader, which also hosts entities, and waits for recovery. */
-  @SuppressWarnings("try") // the resource is the fault
+  @SuppressWarnings("try") // the try block only limits how long the fault lasts
   private void survive(String name, String group, Fault fault) throws Exception {
     cluster.leaders.remove(group);
     await(IDS, "a node leads " + group, () -> cluster.leaders.containsKey(group));

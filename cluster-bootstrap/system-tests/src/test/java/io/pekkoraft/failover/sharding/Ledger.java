@@ -12,7 +12,7 @@ import java.util.Set;
 /** Compares the events that entities have confirmed with those in the journal. Thread-safe. */
 final class Ledger {
   /**
-   * @param payload is different for each request
+   * @param payload the event's content, which is different for each request
    */
   record Event(String entity, long sequenceNr, String payload) {}
 

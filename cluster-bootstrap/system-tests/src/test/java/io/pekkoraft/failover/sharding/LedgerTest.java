@@ -17,21 +17,21 @@ class LedgerTest {
   }
 
   @Test
-  void an_event_may_be_stored_without_a_confirmation_but_not_the_reverse() {
+  void a_stored_event_may_be_unconfirmed_but_a_confirmed_event_must_be_stored() {
     ledger.confirmed("a", FIRST);
     assertThat(violations(FIRST, SECOND)).isEmpty();
     assertThat(violations()).singleElement().asString().endsWith("is not in the journal");
   }
 
   @Test
-  void two_instances_that_confirm_one_sequence_number_are_found() {
+  void it_is_a_violation_if_two_instances_confirm_the_same_sequence_number() {
     ledger.confirmed("a", FIRST);
     ledger.confirmed("b", new Event("x", 1, "other"));
     assertThat(violations(FIRST)).singleElement().asString().contains("other");
   }
 
   @Test
-  void an_event_that_is_stored_twice_is_found() {
+  void an_event_that_is_stored_twice_is_a_violation() {
     assertThat(violations(FIRST, new Event("x", 2, "p")))
         .singleElement()
         .asString()
@@ -39,7 +39,7 @@ class LedgerTest {
   }
 
   @Test
-  void a_gap_and_a_wrong_order_are_found() {
+  void missing_or_misordered_sequence_numbers_are_violations() {
     assertThat(violations(SECOND)).singleElement().asString().endsWith("is out of order");
     assertThat(violations(SECOND, FIRST)).hasSize(2);
   }

@@ -14,18 +14,24 @@ enum Loss {
 
   REPEATED_EVENTS("Events twice"),
 
-  /** Streams of the singleton that were still running after its successor had started. */
+  /**
+   * Streams that a singleton instance had started, and that were still running after the next
+   * instance had started.
+   */
   STREAMS("Streams twice"),
 
   /** Instances that have ended without their stop message. */
   STOP_MESSAGES("No stop message"),
 
-  /** The longest time in milliseconds until an entity answered a request, or a later request. */
+  /**
+   * The longest time in milliseconds from sending a request until the entity answered either that
+   * request or a later one.
+   */
   WAIT("Longest wait (s)"),
 
   /**
-   * Like {@link #WAIT}, but only for requests from healthy nodes to plain entities on healthy
-   * nodes.
+   * Like {@link #WAIT}, but only for requests from healthy nodes to {@link Plain} entities, which
+   * store nothing, on healthy nodes.
    */
   WAIT_ELSEWHERE("On healthy nodes (s)");
 

@@ -28,13 +28,19 @@ final class Plain {
     return Watched.of(id, Behaviors.setup(context -> answering(context.getSystem(), () -> {})));
   }
 
-  /** Blocks its caller, which is Pekko's shard. The entity ends at its first message. */
+  /**
+   * An entity factory that blocks its caller, Pekko's shard actor. The entity stops at its first
+   * message.
+   */
   static Behavior<String> slowToStart() {
     Waiting.letPass(SLOW_START);
     return Behaviors.receiveMessage(first -> Behaviors.stopped());
   }
 
-  /** Returns a singleton with a stream that outlives the actor unless it gets its stop message. */
+  /**
+   * Returns a singleton that runs a stream. The stream outlives the actor, unless the actor gets
+   * its stop message.
+   */
   static Behavior<String> streaming() {
     return Watched.of(
         STREAMING,
@@ -49,7 +55,8 @@ final class Plain {
               return answering(
                   context.getSystem(),
                   () -> {
-                    // After a freeze, chance decides whether a tick comes before the stop message.
+                    // Reports a last tick. After a freeze, the stream itself may or may not tick
+                    // before the stop message arrives, and the result must not depend on that.
                     report.run();
                     stream.cancel();
                   });

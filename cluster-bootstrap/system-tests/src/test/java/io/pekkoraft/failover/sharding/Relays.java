@@ -15,11 +15,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A network on loopback that can cut a node off without root. Each node announces the ports of
- * relays, for Artery and for the direct connections, and listens on other ports behind them.
+ * A network on loopback that can cut a node off without root privileges. Each node has one TCP
+ * relay for Artery and one for pekko-raft's direct connections. The node announces the relays'
+ * ports, and listens on other ports to which the relays forward.
  *
- * <p>A cut is silent: it holds back all bytes and the ends of connections, and delivers them when
- * it heals, as TCP does. The ports of a process that has ended refuse connections. Thread-safe.
+ * <p>A cut is silent: the relays hold back all bytes and delay the closing of connections. They
+ * deliver both when the cut heals, as TCP does. The ports of a process that has ended refuse
+ * connections. Thread-safe.
  */
 final class Relays implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -124,7 +126,8 @@ final class Relays implements AutoCloseable {
 
   private void relay(Socket caller, String to, int port) throws IOException, InterruptedException {
     try (caller) {
-      // An unidentified caller has usually exited. If it has not, it reconnects.
+      // If the calling process cannot be identified, the connection is closed. That process has
+      // usually exited, and otherwise it reconnects.
       Optional<String> from = SocketOwner.ofOtherEnd(caller, processes());
       if (from.isPresent()) {
         List<String> link = List.of(from.get(), to);
@@ -178,7 +181,7 @@ final class Relays implements AutoCloseable {
               try {
                 task.run();
               } catch (IOException | InterruptedException closed) {
-                // The nodes notice that a connection has ended.
+                // Ignored, because the nodes themselves notice that a connection has ended.
               }
             },
             "relay");

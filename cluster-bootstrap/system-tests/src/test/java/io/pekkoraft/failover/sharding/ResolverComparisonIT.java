@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("extended")
 @Tag("resolver")
-@Timeout(value = 20, unit = TimeUnit.MINUTES) // each wait has a limit of its own
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // each wait has its own, shorter timeout
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResolverComparisonIT {
   /** The variation between two runs of one provider, caused by gossip and retry intervals. */
@@ -120,10 +120,11 @@ class ResolverComparisonIT {
   }
 
   /**
-   * Returns how far our loss may exceed the resolver's. Waits may be {@link #TOLERANCE} longer.
-   * Repeated events and lost messages may exceed it by the number processed in that time, but only
-   * if the resolver had such losses too. Lost messages are also tolerated if the resolver lost an
-   * entity, because Pekko can drop messages whenever an entity moves.
+   * Returns how far our loss may exceed the resolver's. Our waits may be longer by {@link
+   * #TOLERANCE}. We may also repeat as many more events, and lose as many more messages, as are
+   * processed in that time, but only if the resolver had such losses too. Lost messages are also
+   * tolerated if the resolver lost an entity, because Pekko can drop messages whenever an entity
+   * moves.
    */
   private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
     long millis = TOLERANCE.toMillis();
@@ -132,7 +133,8 @@ class ResolverComparisonIT {
       case WAIT, WAIT_ELSEWHERE -> millis;
       case REPEATED_EVENTS ->
           count(theirs, loss) == 0 ? 0 : millis / JdbcProjections.TRANSACTION.toMillis();
-      // A node's entities get a third of the requests of each of the three nodes.
+      // Each of the three nodes sends a third of its requests to any one node, so that node
+      // receives one request per interval.
       case MESSAGES ->
           count(theirs, loss) + count(theirs, Loss.ENTITIES) == 0
               ? 0

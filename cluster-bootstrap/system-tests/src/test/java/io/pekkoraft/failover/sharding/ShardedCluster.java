@@ -64,13 +64,13 @@ final class ShardedCluster implements AutoCloseable {
   /** The node that runs a projection, and when it handled its first event there. */
   private record Projecting(String node, long sinceNanos) {}
 
-  /** One node's answer to one command {@code read}. */
+  /** Identifies one node's answer to one {@code read} command. */
   private record Reading(String node, long id) {}
 
   final History history = new History();
   final Ledger ledger = new Ledger();
 
-  /** The node that has last reported to lead each group. */
+  /** For each group, the node that most recently reported that it is the leader. */
   final Map<String, String> leaders = new ConcurrentHashMap<>();
 
   /** The entity of each write that got no answer. */
@@ -124,18 +124,23 @@ final class ShardedCluster implements AutoCloseable {
     return processes.get(id);
   }
 
-  /** How many processes have ended, and were started again. */
+  /** Returns how many processes were started again after they had ended. */
   int restarts() {
     return restarts;
   }
 
-  /** Applies to the processes that start from now on. */
+  /**
+   * Sets the downing settings and the application version for the processes that start from now on.
+   */
   void configure(Downing downing, int appVersion) {
     String version = "pekko.cluster.app-version = \"" + appVersion + ".0\"\n";
     settings = id -> downing.settings + QUICK_RETURN + version;
   }
 
-  /** Runs the nodes behind the relays, with the two includes and no changed timeout. */
+  /**
+   * Runs the nodes behind the relays. They include {@code pekko-raft-cluster.conf} and {@code
+   * pekko-raft-journal.conf}, and keep all default timeouts.
+   */
   void configureDefaults(Relays relays) {
     settings = id -> Downing.RAFT.settings + relays.settings(id);
     started = relays::started;
@@ -152,7 +157,10 @@ final class ShardedCluster implements AutoCloseable {
     this.listener = listener;
   }
 
-  /** Limits a node to one write per second to an entity once this many writes are pending. */
+  /**
+   * Once a node has this many pending writes to an entity, it sends that entity only one write per
+   * second.
+   */
   void throttleAt(int openWrites) {
     this.openWrites = openWrites;
   }
@@ -171,7 +179,8 @@ final class ShardedCluster implements AutoCloseable {
     boolean again = processes.has(id);
     restarts += again ? 1 : 0;
     List<String> voters = ids().subList(0, VOTERS);
-    // A restarted node is not its own seed, or a new Cluster could hide the loss of the first.
+    // A restarted node is not its own seed. Otherwise it could form a new Cluster, and the test
+    // would not notice that the original Cluster was lost.
     List<String> seeds = again ? others(id) : ids().subList(0, 1);
     String config =
         """
@@ -214,7 +223,7 @@ final class ShardedCluster implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote"), // a start takes much less time
+                "-XX:-BytecodeVerificationRemote"), // makes the JVM start much faster
             ShardedNode.class,
             List.of(Integer.toString(shards), Integer.toString(projections), database),
             directory.resolve(id + ".log"),
@@ -271,7 +280,7 @@ final class ShardedCluster implements AutoCloseable {
     // A process does not report its exit, so the condition is polled.
     if (!Waiting.within(PATIENCE, condition::getAsBoolean)) {
       throw new IllegalStateException(
-          "Waited in vain until %s. The logs are in %s, and the views are %s"
+          "Timed out waiting until %s. The logs are in %s, and the views are %s"
               .formatted(what, directory, views));
     }
   }
@@ -323,7 +332,10 @@ final class ShardedCluster implements AutoCloseable {
         () -> "The logs are in " + directory);
   }
 
-  /** Starts each process that is not running, until all form one Cluster and reach every entity. */
+  /**
+   * Starts each process that is not running. Repeats that until all nodes form one Cluster and
+   * reach every entity.
+   */
   void settle() throws IOException, InterruptedException {
     for (int attempt = 0; attempt < 2 * addresses.size(); attempt++) {
       if (!processes.ids().isEmpty() && ids().stream().noneMatch(this::hasJoined)) {
@@ -347,7 +359,7 @@ final class ShardedCluster implements AutoCloseable {
     throw new IllegalStateException("Processes keep ending. The logs are in " + directory);
   }
 
-  /** As {@link #settle}, and waits until each node has its share of the entities. */
+  /** Repeats {@link #settle} until each node has its share of the entities. */
   void balance() {
     int share = Math.max(1, shards / addresses.size() * 9 / 10);
     Waiting.until(
@@ -408,8 +420,8 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   /**
-   * Ends the node's own writes and waits for their outcomes, as a load balancer does before a
-   * restart.
+   * Stops the node from sending writes, and waits for the outcomes of its pending ones. This
+   * imitates a load balancer that drains a node before a restart.
    */
   void drain(String id) throws InterruptedException {
     long since = System.nanoTime();
@@ -418,8 +430,8 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   /**
-   * The entity of each message that a shard region has dropped on purpose, as the logs report.
-   * Pekko does that with messages that arrive just as their shard begins to move.
+   * Returns the target entity of each message that, according to the logs, a shard region has
+   * dropped on purpose. Pekko drops messages that arrive just as their shard begins to move.
    */
   List<String> droppedBySharding() throws IOException {
     List<String> entities = new ArrayList<>();

@@ -57,9 +57,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A Pekko Cluster application with one {@link Tally} in each shard, and one as a Cluster Singleton.
- * Its arguments are the numbers of shards and of projections, and the URL of a database, which may
- * be empty. With a database it also runs {@link Plain} actors and {@link JdbcProjections}, and
- * reports each request. It reads these commands from standard input:
+ * Its arguments are the number of shards, the number of projections, and the URL of a database,
+ * which may be empty. With a database it also runs {@link Plain} actors and {@link
+ * JdbcProjections}, and reports each request. It reads these commands from standard input:
  *
  * <ul>
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
@@ -68,7 +68,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code write MILLIS OPEN}: writes events at this interval, without retries. An entity with
  *       OPEN pending writes gets only one per second. {@code write 0} stops the writes
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
- *   <li>{@code yield 0 NODE}: hands the groups that it leads to the node
+ *   <li>{@code yield 0 NODE}: transfers the leadership of each group that this node leads to NODE
  *   <li>{@code slow MILLIS}: delays each flush of a {@link SlowDisk}
  *   <li>{@code crowd SECONDS SHARD}: blocks the shard for that time with slow entity factories
  *   <li>{@code block SECONDS}: blocks all threads of the default dispatcher
@@ -189,7 +189,10 @@ public final class ShardedNode {
     SingletonNode.endWithInput(line -> node.obey(line.split(" ", -1)));
   }
 
-  /** Each projection reads all slices, so that any write shows that it runs. */
+  /**
+   * Each projection reads all slices, so that every write reaches it and makes it report that it is
+   * running.
+   */
   private Behavior<ProjectionBehavior.Command> projection(int number) {
     Handler<EventEnvelope<String>> handler =
         new Handler<>() {
@@ -278,7 +281,8 @@ public final class ShardedNode {
     ActorRefResolver resolver = ActorRefResolver.get(system);
     Function<ActorRef<Long>, String> message =
         replyTo -> command + " " + resolver.toSerializationFormat(replyTo);
-    // In a comparison, an answer counts however late it comes.
+    // A comparison with the Split Brain Resolver counts even very late answers, so its timeout is
+    // long.
     Duration timeout = isCompared ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
     ActorRef<String> singleton = singletons.get(entity);
     return singleton != null
@@ -300,8 +304,9 @@ public final class ShardedNode {
   }
 
   /**
-   * Slows writes to one per second when too many are pending. They never stop entirely, because a
-   * stale instance is detected only when it gets a write. Their timeout bounds the backlog.
+   * Slows writes to one per second when too many are pending. The writes never stop entirely,
+   * because a stale instance is detected only when it gets a write. The backlog still stays
+   * bounded, because pending writes time out.
    */
   private void writeThrottled(int open) {
     long number = writes.getAndIncrement();
@@ -379,10 +384,14 @@ public final class ShardedNode {
             });
   }
 
-  /** Retries slow down, so that a long outage does not overflow the region's buffer. */
+  /**
+   * Reads the entity until it answers. The pauses between the attempts grow, so that a long outage
+   * does not overflow the shard region's buffer.
+   */
   private void read(String entity, long since, AtomicBoolean answered, Runnable then) {
     if (!answered.get()) {
-      // On two cores, the default executor of Pekko's stages would start a thread per answer.
+      // The callback runs directly. On a machine with two cores, the default executor of the
+      // CompletionStage would start a new thread for each answer.
       ask(entity, "get")
           .thenRunAsync(
               () -> {

@@ -26,24 +26,24 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Freezes, cuts and restarts a Cluster with {@code pekko-raft-cluster.conf}. Each test ends with
- * one Cluster in which all entities answer, and checks the {@link History}. Needs root and an idle
- * machine.
+ * Freezes, cuts off and restarts the nodes of a Cluster that uses {@code pekko-raft-cluster.conf}.
+ * Each test ends with one Cluster in which all entities answer, and checks the {@link History}.
+ * Needs root and an idle machine.
  *
- * <p>The properties are {@code raft.torture.faults}, {@code .seed}, {@code .nodes} and {@code
- * .load-seconds}.
+ * <p>These system properties configure a run: {@code raft.torture.faults}, {@code
+ * raft.torture.seed}, {@code raft.torture.nodes} and {@code raft.torture.load-seconds}.
  */
 @Tag("extended")
 @Timeout(
     value = 12,
-    unit = TimeUnit.HOURS) // the properties set the length, and each wait has a limit
+    unit = TimeUnit.HOURS) // the run time is configurable; each wait has its own timeout
 @Tag("downing")
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 
   /**
-   * Fault durations. They are close to the shortened timeouts after which a node stops its
-   * entities, a node is expelled, or a partial partition is resolved.
+   * Fault durations. They are close to three timeouts of {@link Downing#RAFT_IMPATIENT}: those for
+   * stopping a node's entities, expelling a node, and resolving a partial partition.
    */
   private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
 
@@ -74,7 +74,8 @@ class ShardingTortureIT {
   private void check(String after) throws Exception {
     cluster.balance();
     System.out.printf(
-        "%s: %d restarts, %d confirmed events and %d freezes inside a message so far%n",
+        "%s: %d restarts, %d confirmed events and %d freezes between taking a message and handling"
+            + " it so far%n",
         after,
         cluster.restarts(),
         cluster.history.confirmedEvents(),
@@ -93,7 +94,8 @@ class ShardingTortureIT {
   }
 
   @Test
-  void freezes_and_cuts_leave_one_cluster_one_instance_and_all_events() throws Exception {
+  void freezes_and_cuts_never_split_the_cluster_run_an_entity_twice_or_lose_an_event()
+      throws Exception {
     start(Downing.RAFT_IMPATIENT);
     Random random = new Random(Long.getLong("raft.torture.seed", 1));
     List<Cut> shapes = new ArrayList<>(List.of(Cut.values()));
@@ -120,11 +122,11 @@ class ShardingTortureIT {
   }
 
   /**
-   * The nodes that are not frozen make up at least half of the Cluster, and include the node with
-   * the lowest address.
+   * Voters b and c freeze. The other nodes make up at least half of the Cluster, and include the
+   * node with the lowest address.
    */
   @Test
-  @SuppressWarnings("try") // the resource is the fault
+  @SuppressWarnings("try") // the try block only limits how long the freeze lasts
   void no_process_exits_when_a_majority_of_voters_freezes_for_a_minute() throws Exception {
     start(Downing.RAFT);
     // Write slowly, because the requests of sweep() queue behind all writes of this minute.
@@ -144,7 +146,7 @@ class ShardingTortureIT {
   }
 
   @Test
-  void full_load_expels_nobody() throws Exception {
+  void no_node_is_expelled_under_full_load() throws Exception {
     start(Downing.RAFT);
     ids.forEach(id -> cluster.process(id).tell("load 128"));
     Waiting.letPass(Duration.ofSeconds(Long.getLong("raft.torture.load-seconds", 30)));
@@ -154,7 +156,7 @@ class ShardingTortureIT {
   }
 
   @Test
-  void a_rolling_update_moves_the_singleton_once_and_loses_only_what_pekko_drops()
+  void a_rolling_update_moves_the_singleton_once_and_loses_only_the_messages_that_pekko_drops()
       throws Exception {
     start(Downing.RAFT);
     int before = cluster.history.hosts(ShardedNode.SINGLETON).size();
@@ -191,7 +193,10 @@ class ShardingTortureIT {
     check("kill");
   }
 
-  /** Restarts the oldest node last, because Pekko moves its singletons to the oldest node. */
+  /**
+   * Restarts the nodes one by one. The oldest comes last, because Pekko moves its singletons to the
+   * oldest node.
+   */
   private void roll(Downing downing, int appVersion) throws Exception {
     cluster.configure(downing, appVersion);
     String oldest = cluster.history.host(ShardedNode.SINGLETON);

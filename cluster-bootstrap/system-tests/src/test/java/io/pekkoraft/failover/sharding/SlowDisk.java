@@ -24,7 +24,7 @@ public final class SlowDisk implements StorageProvider {
   /** Called by reflection when the Raft log opens. */
   public SlowDisk() {}
 
-  /** Applies to the whole process. */
+  /** Sets the delay of every flush in this process. */
   static void delayFlushes(Duration time) {
     delay = time;
   }

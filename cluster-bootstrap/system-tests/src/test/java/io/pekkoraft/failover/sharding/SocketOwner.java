@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the process behind a connection on loopback, in the {@code /proc} of Linux. */
+/** Uses Linux's {@code /proc} to find the process at the other end of a loopback connection. */
 final class SocketOwner {
   private static final List<Path> TABLES =
       List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));

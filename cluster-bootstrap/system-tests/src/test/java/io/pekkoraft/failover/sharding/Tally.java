@@ -20,8 +20,9 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * A persistent entity that counts its events, and reports its handlers for {@link History}. A
- * command is {@code get} or the event to add, a space, and the path for the reply.
+ * A persistent entity that counts its events, and reports each run of its command handler for
+ * {@link History}. A command has two words. The first is either {@code get} or the event to add,
+ * and the second is the actor path for the reply.
  */
 final class Tally extends EventSourcedBehavior<String, String, Long> {
   static final String TYPE = "Tally";
@@ -33,7 +34,8 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   private OptionalLong writingSinceNanos = OptionalLong.empty();
 
   private Tally(String id, ActorContext<String> context) {
-    // Pekko does not start a singleton again that has stopped because the journal was unavailable.
+    // The entity restarts after a journal failure. If it stopped instead, Pekko would not start the
+    // singleton again.
     super(
         PersistenceId.of(TYPE, id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(1), 0));

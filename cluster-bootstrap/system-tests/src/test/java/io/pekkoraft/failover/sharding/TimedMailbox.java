@@ -32,7 +32,8 @@ public final class TimedMailbox
   }
 
   /**
-   * Returns the time at which the calling actor dequeued its current message; empty without a gate.
+   * Returns the time at which the calling actor dequeued its current message; empty if the actor's
+   * mailbox is not gated.
    */
   static OptionalLong takenNanos(ActorPath actor) {
     Taken taken = TAKEN.get();

@@ -48,15 +48,18 @@ final class Trace {
 
   private final List<Route> routesOfEnded = new ArrayList<>();
 
-  /** The time of each stream's latest element or of its end, by the time of its start. */
+  /**
+   * Maps each stream's start time to the time of its latest element, or to the time at which it
+   * ended.
+   */
   private final TreeMap<Long, Long> streams = new TreeMap<>();
 
   private final Map<String, Long> frozenAtNanos = new HashMap<>();
 
   /**
-   * Failed writes that were open when their node froze. They do not count as lost messages: a long
-   * freeze outlasts the journal's deadline under either provider, and chance decides on which side
-   * a write is open.
+   * The number of failed writes that were in progress when their node froze. They do not count as
+   * lost messages. A long freeze makes such a write time out with either downing provider, and it
+   * is a matter of chance which of the two compared Clusters has a write in progress.
    */
   private long frozenWrites;
 
@@ -76,8 +79,8 @@ final class Trace {
   }
 
   /**
-   * Marks a node as frozen. If it exits, its requests are ignored, because its own freeze delayed
-   * them.
+   * Marks a node as frozen. If that node later exits, the requests that it sent are ignored,
+   * because its own freeze delayed them.
    */
   synchronized void freezes(String node, long nowNanos) {
     frozenAtNanos.put(node, nowNanos);
@@ -98,7 +101,7 @@ final class Trace {
               .put(report.number(1), new Request(report.number(2)));
       case "answered" -> {
         Request request = route(node, report.text(0)).requests().get(report.number(1));
-        if (request != null) { // otherwise it is older than the fault
+        if (request != null) { // null for a request from before this fault
           request.answeredNanos = report.number(2);
         }
       }
@@ -134,7 +137,10 @@ final class Trace {
     routes.values().removeIf(route -> route.sender().equals(node));
   }
 
-  /** Adds a final answered request, so that the pending requests count as lost and as waiting. */
+  /**
+   * Adds a final answered request, so that the pending requests count as lost and are included in
+   * the longest wait.
+   */
   private static Route closed(Route route) {
     Request end = new Request(route.requests().lastEntry().getValue().askedNanos);
     end.answeredNanos = end.askedNanos;
@@ -150,7 +156,8 @@ final class Trace {
   }
 
   /**
-   * Returns whether every entity has answered every sender for a request made after the given time.
+   * Returns whether every sender has got an answer from every entity to a request that it sent
+   * after the given time.
    */
   synchronized boolean answers(List<String> senders, List<String> entities, long sinceNanos) {
     return senders.stream()

@@ -22,7 +22,7 @@ class TraceTest {
   }
 
   @Test
-  void lost_entities_count_once_and_missing_stop_messages_count_per_instance() {
+  void a_lost_entity_counts_once_but_a_missing_stop_message_counts_for_each_instance() {
     hear("a", "started 1 x", "started 2 y");
     hear("b", "started 3 z");
     trace.begin();
@@ -68,7 +68,8 @@ class TraceTest {
   }
 
   @Test
-  void wait_elsewhere_counts_only_requests_between_healthy_nodes_that_need_no_journal() {
+  void
+      the_wait_on_healthy_nodes_counts_only_their_requests_to_non_persistent_entities_on_healthy_nodes() {
     hear("a", "started 1 plain-1", "started 2 1");
     hear("b", "started 3 plain-2");
     trace.begin();
@@ -79,7 +80,7 @@ class TraceTest {
   }
 
   @Test
-  void a_stream_runs_twice_if_it_outlasts_the_start_of_its_successor() {
+  void a_stream_is_counted_if_it_still_runs_after_its_successor_has_started() {
     hear("a", "ticked 10 19");
     hear("b", "ticked 20 21");
     assertThat(losses()).containsEntry(Loss.STREAMS, 0L);

@@ -9,7 +9,9 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Reports the start of an entity or singleton, its stop message and its end to {@link Trace}. */
+/**
+ * Reports to {@link Trace} when an entity or singleton starts, gets its stop message, and stops.
+ */
 final class Watched extends BehaviorInterceptor<String, String> {
   static final String STOP = "stop";
 

@@ -2,7 +2,9 @@ package io.pekkoraft.failover.torture;
 
 import io.pekkoraft.failover.Report;
 
-/** One access to the fenced resource, as the resource reports it. */
+/**
+ * One access to a resource that checks fencing tokens, as {@code FencedResourceServer} reports it.
+ */
 record Access(long nanos, long token, String instance, String question, boolean accepted) {
 
   static Access of(Report report) {

@@ -17,7 +17,10 @@ final class Faults {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration TO_BE_IDLE = Duration.ofMillis(100);
 
-  /** Shorter than the {@code handler-grace} setting. */
+  /**
+   * How long a handler blocks so that the test can freeze it midway. This is shorter than the
+   * {@code handler-grace} setting.
+   */
   private static final int HOLD_MILLIS = 80;
 
   private static final int BURST = 300;
@@ -47,7 +50,7 @@ final class Faults {
   record CutOff(String node, long from, long until) {}
 
   /**
-   * @param host the node that runs the instance
+   * @param host the node that runs the singleton instance
    */
   Fault inflict(Kind kind, NodeProcess host, Duration time, SplittableRandom random)
       throws IOException, InterruptedException {
@@ -100,7 +103,7 @@ final class Faults {
     long began = System.nanoTime();
     CompletableFuture<Freeze> freezing =
         CompletableFuture.supplyAsync(() -> Freeze.of(host.id(), host.child().pid(), time));
-    // The other nodes keep sending, so questions queue up at the frozen process.
+    // The other nodes keep sending, so messages for the singleton queue up at the frozen process.
     nodes.othersThan(host).forEach(other -> other.tell("ask " + askEveryMillis));
     Freeze freeze = freezing.join();
     host.tell("ask " + askEveryMillis);

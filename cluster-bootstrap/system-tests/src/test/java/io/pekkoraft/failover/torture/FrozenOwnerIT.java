@@ -66,7 +66,7 @@ class FrozenOwnerIT {
       }
       Holder before = holders.put(report.text(5), holder);
       if (before != null && before.token() == holder.token() && !before.equals(holder)) {
-        violations.add(report.text(5) + " has one token for both: " + holder.token());
+        violations.add(report.text(5) + " has two owners with the same token: " + holder.token());
       }
     }
   }
@@ -78,7 +78,7 @@ class FrozenOwnerIT {
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS) // the number of rounds is configurable
+  @Timeout(value = 1, unit = TimeUnit.HOURS) // long, because the number of rounds is configurable
   void the_token_of_an_owner_that_was_frozen_is_refused() throws Exception {
     List<ChildProcess> children = new ArrayList<>();
     try (MemberProcesses members = new MemberProcesses(List.of("a", "b", "c"), directory, null)) {

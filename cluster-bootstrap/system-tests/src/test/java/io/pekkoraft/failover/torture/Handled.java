@@ -3,12 +3,12 @@ package io.pekkoraft.failover.torture;
 import io.pekkoraft.failover.Report;
 
 /**
- * One execution of an instance's message handler.
+ * One execution of a singleton instance's message handler.
  *
  * @param instance the instance's name, which starts with its node's id and a slash
  * @param start the {@link System#nanoTime} at the handler's start
  * @param end the {@link System#nanoTime} at the handler's end
- * @param question the id of the handled question
+ * @param question the id of the handled request
  * @param held whether the lease was valid just after the start
  */
 record Handled(String instance, long token, long start, long end, String question, boolean held) {

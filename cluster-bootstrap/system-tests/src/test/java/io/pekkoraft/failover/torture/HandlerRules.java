@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the reports of the instances and the resource for two instances that were active at once.
- * The guarantee does not cover a handler that was frozen midway, or that ran longer than {@code
- * handler-grace}. Such a handler is only counted, but the resource must refuse its stale token.
+ * Checks that two instances of the singleton were never active at once, using the reports of the
+ * instances and of the fenced resource that they access. That guarantee does not cover a handler
+ * that was frozen midway, or that ran longer than {@code handler-grace}. Such a handler is counted
+ * instead of being reported as a violation, but the resource must still refuse its stale token.
  */
 final class HandlerRules {
   private final Duration grace;
@@ -27,7 +28,9 @@ final class HandlerRules {
   private final Map<Long, String> instances = new HashMap<>();
   private final Set<String> questions = new HashSet<>();
 
-  /** The freezes after which a handler has already begun. */
+  /**
+   * The freezes for which {@link #atTheGate} has already seen the first handler after the freeze.
+   */
   private final Set<Freeze> consumedFreezes = new HashSet<>();
 
   private long highestAccess;
@@ -43,7 +46,7 @@ final class HandlerRules {
   }
 
   /**
-   * Checks the starts of instances. Call it before {@link #handled} in each round.
+   * Checks the starts of instances. In each round of the test, call it before {@link #handled}.
    *
    * @param starts all starts of the round
    */
@@ -132,7 +135,7 @@ final class HandlerRules {
   }
 
   private static String late(Handled handler, long next) {
-    return "%s, whose successor acts since %,d us before its start and %,d us before its end"
+    return "%s, whose successor became active %,d us before its start and %,d us before its end"
         .formatted(handler, (handler.start() - next) / 1000, (handler.end() - next) / 1000);
   }
 

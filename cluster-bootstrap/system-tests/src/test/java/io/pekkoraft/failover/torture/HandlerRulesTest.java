@@ -21,33 +21,33 @@ class HandlerRulesTest {
   }
 
   @Test
-  void a_handler_that_starts_after_its_successor_is_found() {
+  void a_handler_that_starts_after_the_successor_became_active_is_a_violation() {
     handled(a(0, 10), b(100, 110), a(111, 112));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void a_late_handler_is_found_even_if_the_successor_has_handled_nothing_yet() {
+  void a_late_handler_is_a_violation_even_if_the_successor_has_handled_nothing_yet() {
     rules.started(List.of(new Started("b/1/1", 2, at(100))));
     handled(a(111, 112));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void an_instance_that_starts_after_its_successor_is_found() {
+  void an_instance_that_starts_after_its_successor_is_a_violation() {
     rules.started(List.of(new Started("a/1/1", 1, at(101)), new Started("b/1/1", 2, at(100))));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void a_late_handler_is_found_in_a_later_round() {
+  void a_late_handler_is_a_violation_even_if_it_is_reported_in_a_later_round() {
     handled(b(100, 110));
     handled(a(5000, 5001));
     assertBroken(Rule.NO_START_AFTER_SUCCESSOR);
   }
 
   @Test
-  void overlapping_handlers_are_found() {
+  void overlapping_handlers_are_a_violation() {
     handled(a(0, 90), b(89, 100));
     assertBroken(Rule.NO_OVERLAP);
   }
@@ -99,14 +99,14 @@ class HandlerRulesTest {
   }
 
   @Test
-  void a_question_handled_twice_is_found() {
+  void a_request_that_is_handled_twice_is_a_violation() {
     Handled first = a(0, 10);
     handled(first, new Handled("b/1/1", 2, at(100), at(101), first.question(), true));
     assertBroken(Rule.AT_MOST_ONCE);
   }
 
   @Test
-  void two_instances_with_one_token_are_found() {
+  void two_instances_with_the_same_token_are_a_violation() {
     handled(a(0, 10), new Handled("b/1/1", 1, at(100), at(101), "other", true));
     assertBroken(Rule.OWN_TOKEN);
   }
@@ -123,7 +123,7 @@ class HandlerRulesTest {
   }
 
   @Test
-  void on_a_node_that_is_cut_off_no_handler_starts_once_a_lease_is_over() {
+  void a_handler_must_not_start_on_a_node_that_has_been_cut_off_for_longer_than_a_lease() {
     List<Handled> handlers = List.of(a(100, 110), a(590, 600), b(700, 701), a(2001, 2002));
     rules.cutOff(handlers, "a", at(100), at(2000), Duration.ofMillis(500));
     assertThat(rules.violations()).isEmpty();
@@ -132,7 +132,7 @@ class HandlerRulesTest {
   }
 
   @Test
-  void a_resource_that_accepts_a_stale_token_is_found() {
+  void accepting_a_stale_token_is_a_violation() {
     rules.accessed(List.of(access(2, true), access(1, true)));
     assertBroken(Rule.NO_STALE_ACCESS);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that a singleton answers soon after a long network partition heals. {@code
- * -Draft.cut.seconds} sets its duration. Needs root, for network namespaces.
+ * -Draft.cut.seconds} sets the duration of the partition. Needs root, for network namespaces.
  */
 @Tag("extended")
 @Tag("downing")
@@ -24,8 +24,9 @@ class HealedCutIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /**
-   * The duration of the partition. TCP retransmits at about 53 s and 106 s, so after the default of
-   * 60 s, waiting for TCP would fail the test.
+   * The duration of the partition. TCP retransmits about 53 s and 106 s after the cut. With the
+   * default of 60 s, the test therefore fails if the nodes wait for the next retransmission instead
+   * of reconnecting.
    */
   private static final Duration CUT = Duration.ofSeconds(Long.getLong("raft.cut.seconds", 60));
 

@@ -4,17 +4,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** The kinds of fault that a round can inject. */
+/** The kinds of fault that a round of {@link TortureSingleton} can inject. */
 enum Kind {
-  FREEZE_IDLE("the instance's process stops while nothing is asked", false),
-  FREEZE_MAILBOX("it stops while questions wait in front of the handler", false),
-  FREEZE_INSIDE("it stops while a handler is under way", false),
-  DEAF("the instance's node hears no other", true),
-  MUTE("no other hears the instance's node", true),
+  FREEZE_IDLE("the singleton's process freezes while it is idle", false),
+  FREEZE_MAILBOX(
+      "the singleton's process freezes while requests wait in front of the handler", false),
+  FREEZE_INSIDE("the singleton's process freezes while a handler is under way", false),
+  DEAF("the singleton's node hears no other node", true),
+  MUTE("no other node hears the singleton's node", true),
   ONE_WAY("one node does not hear another", true),
-  PARTIAL("two nodes do not hear each other, both hear the third", true),
-  ISOLATE_INSTANCE("the instance's node and the others do not hear each other", true),
-  ISOLATE_LEADER("the same for the node that leads the group", true);
+  PARTIAL("two nodes do not hear each other, but both hear the third", true),
+  ISOLATE_INSTANCE("the singleton's node and the others do not hear each other", true),
+  ISOLATE_LEADER("all links are cut for the node that leads the group", true);
 
   private final String what;
   private final boolean needsNetwork;

@@ -19,15 +19,18 @@ import org.opentest4j.TestAbortedException;
  * connects the nodes, and runs the fenced resource and the clients. The machine's own network is
  * not affected. Needs root.
  *
- * <p>Each node has two addresses. Its peer address can be cut off or changed, and its client
- * address is fixed and always reachable.
+ * <p>Each node has two addresses. The other nodes use its peer address, which can be cut off or
+ * changed. Clients use its client address, which is fixed and always reachable.
  */
 public final class Namespaces implements AutoCloseable {
   private static final String PREFIX = "pekkoraft-";
   private static final String NET = "10.77.0.";
   private static final String CLIENTS_NET = "10.78.0.";
 
-  /** Host numbers have three digits, so that a changed entry of the hosts file keeps its length. */
+  /**
+   * The last part of each address has three digits, so that a line of the hosts file keeps its
+   * length when the address changes.
+   */
   private static final int FIRST_HOST = 100;
 
   private static final int MOVE_STEP = 10;
@@ -35,7 +38,7 @@ public final class Namespaces implements AutoCloseable {
   private static final int PORT = 25520;
   private static final String UNUSED_MAC = "02:00:00:00:00:00";
 
-  /** The address at which the nodes reach the resource and the clients. */
+  /** The hub's address, at which the nodes reach the fenced resource and the clients. */
   public static final String RESOURCE_HOST = NET + 254;
 
   private static final AtomicInteger NETWORKS = new AtomicInteger();
@@ -168,7 +171,11 @@ public final class Namespaces implements AutoCloseable {
     return within(hub);
   }
 
-  /** The bind mount stays private, because {@code ip netns exec} creates a mount namespace. */
+  /**
+   * Returns a command prefix that enters the namespace and mounts this network's hosts file over
+   * {@code /etc/hosts}. Other processes do not see that mount, because {@code ip netns exec}
+   * creates a mount namespace.
+   */
   private List<String> within(String namespace) {
     String script = "mount --bind \"$0\" " + HOSTS_FILE + " && exec \"$@\"";
     return List.of("ip", "netns", "exec", namespace, "sh", "-c", script, hostsFile.toString());

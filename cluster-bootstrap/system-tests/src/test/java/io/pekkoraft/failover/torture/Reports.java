@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Collects the reports of the instances and the resource until they are checked. */
+/**
+ * Collects the reports from the singleton's instances and from the fenced resource, and keeps them
+ * until they are checked.
+ */
 final class Reports {
 
   /** The reports of one round. */
@@ -29,7 +32,7 @@ final class Reports {
     this.board = board;
   }
 
-  /** To be called under the board's lock. */
+  /** Records a report. The caller must hold the {@link Board}'s lock. */
   void hear(Report report) {
     switch (report.kind()) {
       case "started" -> started.add(Started.of(report));
@@ -64,12 +67,12 @@ final class Reports {
   }
 
   void awaitInside(long count, Duration timeout) throws InterruptedException {
-    await("a handler that stays inside", board.await(() -> insideCount >= count, timeout));
+    await("a report from a blocked handler", board.await(() -> insideCount >= count, timeout));
   }
 
   /** Waits until the resource listens, and returns its port. */
   int awaitPort(Duration timeout) throws InterruptedException {
-    await("a resource", board.await(() -> resourcePort > 0, timeout));
+    await("the resource's port", board.await(() -> resourcePort > 0, timeout));
     return resourcePort;
   }
 
@@ -79,7 +82,7 @@ final class Reports {
 
   private static void await(String what, boolean came) {
     if (!came) {
-      throw new IllegalStateException("no " + what + " in time");
+      throw new IllegalStateException("did not get " + what + " in time");
     }
   }
 

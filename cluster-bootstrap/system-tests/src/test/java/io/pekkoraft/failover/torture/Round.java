@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The result of one round.
+ * The result of one round of {@link Torture}, which injects one fault.
  *
- * @param host the id of the node that ran the instance before the fault
+ * @param host the id of the node that ran the singleton instance before the fault
  * @param led true if that node led the group
  * @param time how long the fault lasted
  * @param movedTo the id of the node where the next instance started; empty if the singleton did not
  *     move
  * @param takeoverNanos the time from the fault until the next instance started; 0 if none did
- * @param terms by how much the term rose
+ * @param terms by how much the Raft term rose during the round
  */
 record Round(
     int number,

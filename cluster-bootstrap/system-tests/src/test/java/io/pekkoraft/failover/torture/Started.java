@@ -2,7 +2,9 @@ package io.pekkoraft.failover.torture;
 
 import io.pekkoraft.failover.Report;
 
-/** The start of an instance, at a {@link System#nanoTime}. */
+/**
+ * The start of a singleton instance. {@code nanos} is the {@link System#nanoTime} at that moment.
+ */
 record Started(String instance, long token, long nanos) {
 
   static Started of(Report report) {

@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Runs three nodes and a fenced resource, and injects one fault per round. */
+/**
+ * Runs three nodes with a singleton and a resource that checks its fencing tokens, and injects one
+ * fault per round.
+ */
 final class Torture implements AutoCloseable {
   static final int ASK_EVERY_MILLIS = 10;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -140,8 +143,8 @@ final class Torture implements AutoCloseable {
   }
 
   /**
-   * Restarts exited processes. A downed Cluster node exits by design, but with Raft an exit is a
-   * violation.
+   * Restarts exited processes. With Pekko's Cluster Singleton, a downed node exits by design. With
+   * the Raft singleton, any exit is a violation.
    */
   private void revive() throws IOException, InterruptedException {
     for (NodeProcess node : nodes.all()) {
@@ -154,7 +157,10 @@ final class Torture implements AutoCloseable {
     }
   }
 
-  /** Checks what was reported until now; returns the instances that were started. */
+  /**
+   * Checks the reports that have arrived since the last check, and returns the instance starts
+   * among them.
+   */
   private List<Started> check(Optional<Fault> fault) throws InterruptedException {
     nodes.awaitFlushed(START_TIMEOUT);
     flushes++;
@@ -178,7 +184,10 @@ final class Torture implements AutoCloseable {
     return defaults.hasPath(key) ? defaults.getDuration(key) : Duration.ofMillis(100);
   }
 
-  /** Returns an upper bound: a lease lasts the election timeout minus the allowed clock drift. */
+  /**
+   * Returns the election timeout as an upper bound for a lease. A real lease is shorter by the
+   * allowed clock drift.
+   */
   private static Duration longestLease() {
     return ConfigFactory.load().getDuration("pekko-raft.election-timeout");
   }

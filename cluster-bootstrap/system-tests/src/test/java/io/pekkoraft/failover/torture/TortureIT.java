@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TortureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Longer than a lease, so that the instance moves. */
+  /** The duration of a fault. It is longer than a lease, so that the singleton moves. */
   private static final Duration FAULT = Duration.ofMillis(2500);
 
   /** A busy machine may need a longer fault, so the duration doubles up to this limit. */
@@ -37,7 +37,7 @@ class TortureIT {
   Path directory;
 
   @Test
-  @Timeout(value = 15, unit = TimeUnit.MINUTES) // half a minute, unless the machine is busy
+  @Timeout(value = 15, unit = TimeUnit.MINUTES) // the test takes 30 s unless the machine is busy
   void freezes_and_cuts_never_cause_two_active_instances() throws Exception {
     @Nullable Namespaces network = Namespaces.createIfAllowed(SingletonNodes.IDS);
     try (network;

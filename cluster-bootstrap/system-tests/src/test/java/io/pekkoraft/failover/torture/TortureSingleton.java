@@ -72,7 +72,8 @@ public final class TortureSingleton {
       created = Namespaces.create(SingletonNodes.IDS);
     } catch (IOException cannot) {
       System.out.println(
-          "No network is cut, processes are only stopped: network namespaces need root ("
+          "No network is cut in this run, because network namespaces need root. Processes are only"
+              + " frozen ("
               + cannot.getMessage()
               + ")");
       return run(null);
@@ -204,10 +205,12 @@ public final class TortureSingleton {
     System.out.printf(Locale.ROOT, "%,9d questions handled%n", rules.questions());
     System.out.printf(
         Locale.ROOT,
-        "%,9d handlers frozen inside while a successor acted, %,d that outlasted the grace%n",
+        "%,9d handlers were frozen midway while a successor acted, and %,d outlasted the grace"
+            + " period%n",
         rules.frozenInside(),
         rules.outlasted());
-    System.out.printf(Locale.ROOT, "%,9d accesses with a stale token, refused%n", rules.refused());
+    System.out.printf(
+        Locale.ROOT, "%,9d accesses with a stale token were refused%n", rules.refused());
     System.out.printf(Locale.ROOT, "%,9d violations%n", rules.violations().size());
   }
 }

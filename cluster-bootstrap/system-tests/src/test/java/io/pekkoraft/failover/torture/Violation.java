@@ -3,7 +3,10 @@ package io.pekkoraft.failover.torture;
 /** A violated rule, with a readable description of the evidence. */
 record Violation(Rule rule, String details) {
 
-  /** The invariants that the torture test checks. */
+  /**
+   * The invariants that the torture test checks for the instances of a singleton and their message
+   * handlers.
+   */
   enum Rule {
     /** No handler starts after a newer instance has become active. */
     NO_START_AFTER_SUCCESSOR,
@@ -13,19 +16,19 @@ record Violation(Rule rule, String details) {
     NO_START_WITHOUT_LEASE,
     /** No handler starts on a node that was cut off for longer than a lease. */
     NO_START_WHEN_CUT_OFF,
-    /** Each question is handled at most once. */
+    /** Each request is handled at most once. */
     AT_MOST_ONCE,
     /** Each instance has a token of its own. */
     OWN_TOKEN,
-    /** The resource never accepts a token below one that it has seen. */
+    /** The fenced resource never accepts a token lower than one that it has already seen. */
     NO_STALE_ACCESS,
     /** The resource refuses only stale tokens, and tokens rise from instance to instance. */
     RISING_TOKENS,
-    /** After the fault all users are soon answered by one instance. */
+    /** Soon after the fault, all nodes get their answers from the same instance. */
     BACK,
     /** The nodes' processes do not end by themselves. */
     ALIVE,
-    /** Faults raise the term by no more than the elections that they make necessary. */
+    /** A fault raises the term only as far as the necessary elections require. */
     STEADY_TERMS
   }
 

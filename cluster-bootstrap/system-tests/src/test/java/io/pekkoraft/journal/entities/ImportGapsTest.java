@@ -78,7 +78,8 @@ class ImportGapsTest {
   }
 
   @Test
-  void an_old_offset_is_rejected_even_if_the_import_began_right_after_startup() throws Exception {
+  void an_offset_of_the_old_journal_is_rejected_even_if_the_import_began_right_after_startup()
+      throws Exception {
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     systems.kill("a");
     Files.move(systems.data("a"), directory.resolve("earlier"));
@@ -94,7 +95,10 @@ class ImportGapsTest {
         .hasMessageContaining("before the import");
   }
 
-  /** The local store, like Cassandra's, answers with an older snapshot if it cannot load one. */
+  /**
+   * Pekko's local snapshot store, like Cassandra's, returns an older snapshot if it cannot load the
+   * newest one.
+   */
   @Test
   void an_unreadable_newest_snapshot_fails_the_import() throws Exception {
     database.addEvents(1, "'Diary|1'", "5", "'e'"); // the events up to 4 are deleted
@@ -115,9 +119,12 @@ class ImportGapsTest {
         .contains("the snapshots of 'Diary|1' below 4");
   }
 
-  /** Like this CHAR column, SQL Server and older MySQL collations ignore trailing blanks. */
+  /**
+   * SQL Server and older MySQL collations ignore trailing blanks. The test imitates them with a
+   * CHAR column.
+   */
   @Test
-  void a_source_that_ignores_trailing_blanks_gives_each_event_once() throws Exception {
+  void each_event_is_imported_once_from_a_source_that_ignores_trailing_blanks() throws Exception {
     database.sql("ALTER TABLE event_journal ALTER COLUMN persistence_id SET DATA TYPE CHAR(7)");
     database.addEvents(2, "'Diary|1'", "n", "'.'");
     Path ids = Files.writeString(directory.resolve("ids.txt"), "Diary|1   \n");
@@ -128,7 +135,7 @@ class ImportGapsTest {
   }
 
   @Test
-  void the_readable_events_before_an_unreadable_last_one_are_kept() throws Exception {
+  void the_earlier_events_are_imported_if_only_the_last_event_is_unreadable() throws Exception {
     database.addEvents(3, "'Diary|1'", "n", "'.'");
     database.sql("UPDATE event_journal SET event_ser_id = 99 WHERE sequence_number = 3");
     addLocalSnapshot(3, "abc", true);

@@ -16,8 +16,8 @@ import org.apache.pekko.projection.jdbc.JdbcSession;
 
 /**
  * A new database with the tables of pekko-persistence-jdbc. It is H2, unless {@code
- * -Draft.migration.postgresql=jdbc:postgresql://127.0.0.1:5432/%s?user=test} names a server that
- * may be filled with databases, and whose driver is on the class path.
+ * -Draft.migration.postgresql=jdbc:postgresql://127.0.0.1:5432/%s?user=test} names a PostgreSQL
+ * server. The tests create many databases on that server, and its driver must be on the class path.
  */
 final class JdbcDatabase {
   private static final String SERVER = System.getProperty("raft.migration.postgresql", "");
@@ -70,8 +70,9 @@ final class JdbcDatabase {
   }
 
   /**
-   * Adds events that are strings, with metadata and two tags. The arguments are SQL in terms of
-   * {@code n}.
+   * Adds events that are strings, with metadata and two tags. {@code id}, {@code number} and {@code
+   * text} are SQL expressions. They may use the column {@code n}, which runs from 1 to {@code
+   * count}.
    */
   void addEvents(int count, String id, String number, String text) {
     sql(

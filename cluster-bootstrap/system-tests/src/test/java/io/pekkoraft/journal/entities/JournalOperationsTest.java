@@ -44,8 +44,9 @@ class JournalOperationsTest {
   @TempDir Path directory;
 
   @Test
-  void health_metrics_and_the_page_cover_the_journal_on_a_member_and_on_a_client()
-      throws Exception {
+  void
+      the_health_check_the_metrics_and_the_status_page_cover_the_journal_on_a_member_and_on_a_client()
+          throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = ready(systems.start("a", PATIENT));
       ActorSystem<?> client = ready(systems.start("client", CLIENT));
@@ -139,7 +140,7 @@ class JournalOperationsTest {
   }
 
   /**
-   * Starts the entity, and retries once. The first attempt may fail if the client only then learns
+   * Starts the entity, and retries once. The first attempt may fail if the client does not yet know
    * that the journal was recovered or restored.
    */
   private static Diary recovered(ActorSystem<?> client) {

@@ -156,7 +156,7 @@ class JournalToolsTest {
   @Test
   @Tag("extended")
   @Tag("machine")
-  void the_page_escapes_stored_data_and_shows_it_only_if_enabled() throws IOException {
+  void the_status_page_escapes_stored_data_and_shows_it_only_if_enabled() throws IOException {
     Optional<Path> chromium = Browser.program();
     assumeTrue(chromium.isPresent(), "chromium is not on the path");
     try (Browser browser = new Browser(chromium.get())) {

@@ -224,7 +224,7 @@ class LostDisksIT {
     return Objects.requireNonNull(homes.get(id)).resolve("data");
   }
 
-  /** Each start has a new, empty data directory. */
+  /** Starts processes, each on a new, empty data directory. */
   private void start(String ids, String listed, String settings) throws IOException {
     for (String id : each(ids)) {
       homes.put(id, Files.createDirectory(directory.resolve(id + "-" + ++starts)));

@@ -115,7 +115,8 @@ class MigrationLossesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void an_import_that_has_copied_nothing_leaves_the_journal_open(int partitions) throws Exception {
+  void an_import_that_has_copied_nothing_leaves_the_journal_unlocked(int partitions)
+      throws Exception {
     ActorSystem<?> system = start("pekko-raft.journal.partitions = " + partitions);
     assertThatThrownBy(jdbc(system)::importAll).hasMessageContaining("source is empty");
     database.addEvents(1, "'Diary|1'", "1", "REPEAT('x', 2000000)");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A wrong or repeated command changes neither the journal nor the database. */
+/** A wrong or repeated import or export command changes neither the journal nor the database. */
 @Tag("slow")
 class MigrationMistakesTest {
   private final JdbcDatabase database;
@@ -50,7 +50,7 @@ class MigrationMistakesTest {
   }
 
   @Test
-  void a_wrong_database_is_reported_with_the_reason_of_its_driver() throws Exception {
+  void the_error_for_a_wrong_database_includes_the_message_from_the_jdbc_driver() throws Exception {
     String wrong =
         """
         pekko-persistence-jdbc.shared-databases.slick.db {
@@ -111,7 +111,8 @@ class MigrationMistakesTest {
   }
 
   @Test
-  void a_repeated_export_does_not_bring_back_what_the_application_has_deleted() throws Exception {
+  void a_repeated_export_does_not_bring_back_rows_that_the_application_has_deleted()
+      throws Exception {
     ActorSystem<?> system = start();
     await(new Note(system, "1").append("kept"));
     await(new Note(system, "2").append("deleted"));

@@ -223,8 +223,9 @@ class MigrationTest {
   }
 
   @Test
-  void an_import_outlasts_an_interruption_an_election_a_late_writer_and_a_large_event()
-      throws Exception {
+  void
+      an_import_can_be_completed_after_an_interruption_an_election_a_late_write_and_an_oversized_event()
+          throws Exception {
     source.addEvents(3000, "'Diary|' || (n % 2500)", "n", "'.'");
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       Map<String, ActorSystem<?>> members = new TreeMap<>();
@@ -278,7 +279,10 @@ class MigrationTest {
     }
   }
 
-  /** Shows in each event how often it was adapted. */
+  /**
+   * An event adapter that adds a prefix whenever it runs, so that an event's text shows how often
+   * it was adapted.
+   */
   public static final class Marking implements EventAdapter {
     @Override
     public String manifest(Object event) {
@@ -385,7 +389,8 @@ class MigrationTest {
   }
 
   @Test
-  void a_query_lists_the_ids_and_the_report_says_what_was_left_out() throws Exception {
+  void an_import_can_get_its_ids_from_a_query_and_the_report_says_what_was_left_out()
+      throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> moved =
           ready(

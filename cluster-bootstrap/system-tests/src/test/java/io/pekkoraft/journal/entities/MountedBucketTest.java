@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Backs up onto an {@code rclone mount} of a local directory. Like a bucket, it has no hard links
- * and cannot change a file. Needs rclone and FUSE.
+ * Backs up onto an {@code rclone mount} of a local directory. Like a bucket in an object store, the
+ * mount has no hard links, and its files cannot be changed once they are written. Needs rclone and
+ * FUSE.
  */
 @Tag("extended")
 @Tag("machine")
@@ -38,7 +39,7 @@ class MountedBucketTest {
   }
 
   @Test
-  void sets_and_single_files_are_written_as_full_copies() throws Exception {
+  void backup_sets_and_single_backup_files_are_written_as_full_copies() throws Exception {
     try (RunningProgram rclone = Program.of("rclone", "--config=", "mount", bucket, mount).start();
         Systems systems = new Systems(data, "a")) {
       try {

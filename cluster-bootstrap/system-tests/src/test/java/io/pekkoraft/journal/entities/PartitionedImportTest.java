@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import locks and unlocks the partitions one by one, so it can fail in between. */
+/**
+ * An import locks and unlocks the partitions one by one, so it can fail while only some of them are
+ * locked.
+ */
 @Tag("slow")
 class PartitionedImportTest {
   @Test
