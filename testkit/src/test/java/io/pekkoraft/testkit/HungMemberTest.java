@@ -101,7 +101,10 @@ class HungMemberTest {
     assertThat(cluster.status(leader).reason()).isEmpty();
   }
 
-  /** Restoring a large state is slow, so the status must not blame {@code apply}. */
+  /**
+   * Restoring a large state is slow. The status must name the restore as the cause of the delay,
+   * and not the state machine's {@code apply}.
+   */
   @Test
   void a_member_that_takes_long_to_restore_a_snapshot_says_so() {
     String follower = cluster.others(cluster.awaitLeader()).get(0);
@@ -153,7 +156,10 @@ class HungMemberTest {
     cluster.awaitLeaderAmong(cluster.others(leader));
   }
 
-  /** One member lacks an entry, and another cannot vote because its disk hangs. */
+  /**
+   * One member lacks an entry, and another cannot vote because its disk hangs. So only the third
+   * member can win, and it needs the vote of the lagging member.
+   */
   @Test
   void an_up_to_date_member_wins_although_a_lagging_member_campaigns_more_often() {
     String able = cluster.awaitLeader();
@@ -179,7 +185,10 @@ class HungMemberTest {
     cluster.member(name).running().slowApply(1_000_000, 100_000_000);
   }
 
-  /** Allows four times the log's size limit, plus two appends. */
+  /**
+   * Asserts that the member's log is bounded. The bound is four times the log's size limit, plus
+   * the size of two appends.
+   */
   private void requireBounded(String name) {
     assertThat(cluster.member(name).state().log().retainedBytes())
         .isLessThan(4 * SETTINGS.retainedLogBytes() + 2L * SETTINGS.maxAppendBytes());
@@ -193,7 +202,7 @@ class HungMemberTest {
     startWriting();
     cluster.every(GAP, () -> requireBounded(slow));
     cluster.await(
-        "it says so",
+        "the status reports the backlog",
         Duration.ofSeconds(60),
         () -> cluster.status(slow).reason().contains("entries behind, and the log has no"));
     cluster.elapse(60_000);

@@ -24,14 +24,15 @@ import java.util.function.Consumer;
 final class IdentitySwarm {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** The time after which all members have heard from a new process. */
+  /** The time after a process starts by which all members have heard from it. */
   private static final long KNOWN_NANOS = 2_000_000_000L;
 
   private static final Duration UNTIL_KNOWN = SECOND.multipliedBy(10);
 
   /**
-   * The time until the others trust the remaining process again. They wait ten election timeouts
-   * after the duplicate's last message, and that message may be ten seconds late.
+   * The time from the stop of one of the two processes until the other members trust the remaining
+   * one. They wait ten election timeouts after the stopped process's last message, and that message
+   * may arrive ten seconds late.
    */
   private static final Duration UNTIL_TRUSTED = SECOND.multipliedBy(25);
 
@@ -100,7 +101,10 @@ final class IdentitySwarm {
     simulation.elapse(Duration.ofMillis(random.nextInt(upToMillis)));
   }
 
-  /** Injects cuts, delays and losses, but no restarts: a restarted member forgets the duplicate. */
+  /**
+   * Cuts links, and delays and drops messages. It restarts no member itself, because a restarted
+   * member would forget that it has seen two processes with one id.
+   */
   private void faults(Runnable also) {
     for (int i = 0; i < 12; i++) {
       int machines = simulation.network().machines();
@@ -208,7 +212,10 @@ final class IdentitySwarm {
     must("a leader is elected", () -> others.stream().anyMatch(SimulatedMember::isLeader));
   }
 
-  /** Replaces the leader that received the acknowledgements of the lost entries. */
+  /**
+   * Transfers the leadership, so that the new leader has not seen the member acknowledge the
+   * entries that its old copy lacks.
+   */
   private void changeLeader() {
     SimulatedMember leader = simulation.nodes().get(world.leader());
     for (SimulatedMember next : simulation.nodes()) {

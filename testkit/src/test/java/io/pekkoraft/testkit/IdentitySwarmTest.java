@@ -4,8 +4,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random runs with two processes of one id, and with older copies of a disk. {@code
- * -Draft.identity.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
+ * Random runs in which two processes use the same node id, or a member restarts from an older copy
+ * of its disk. {@code -Draft.identity.seeds=N} sets the number of seeds, and {@code
+ * -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class IdentitySwarmTest {

@@ -13,7 +13,10 @@ import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Interrupts a member that has fetched half of a large snapshot from the other follower. */
+/**
+ * Interrupts the transfer of a large snapshot from one follower to the other, after half of it has
+ * arrived.
+ */
 class InterruptedFetchTest {
   private static final int STATE_BYTES = 64 * 1024;
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -61,7 +64,7 @@ class InterruptedFetchTest {
     cluster.others(member).forEach(name -> cluster.member(name).running().takeSnapshot());
     cluster.elapse(1000);
     cluster.start(member);
-    cluster.await("half is there", LIMIT, () -> arrivedBytes > STATE_BYTES / 2);
+    cluster.await("half of the snapshot has arrived", LIMIT, () -> arrivedBytes > STATE_BYTES / 2);
     assertThat(simulation.counters().get(Counters.Kind.FETCH_FROM_FOLLOWER)).isOne();
   }
 
@@ -97,17 +100,17 @@ class InterruptedFetchTest {
   }
 
   @Test
-  void another_member_is_asked_when_the_file_of_the_source_is_damaged() {
+  void another_member_is_asked_when_the_source_has_a_damaged_snapshot() {
     damageSnapshot(source);
     awaitCaughtUp();
   }
 
   /**
-   * The group cannot commit until the fetching member catches up, so the leader must rewrite its
-   * snapshot without any new command.
+   * The group cannot commit until the fetching member catches up. So the leader must write its
+   * snapshot again, although it has applied no new command.
    */
   @Test
-  void an_unreadable_file_is_replaced_when_nobody_else_has_one() {
+  void the_leader_replaces_its_unreadable_snapshot_when_no_other_member_can_send_one() {
     cluster.crash(source);
     SimulatedMember node = cluster.member(leader);
     assertThat(node.state().snapshotIndex()).isEqualTo(node.state().commitIndex());

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * With a large state, members retain log entries for an absent member, and commit their stores at
- * different times.
+ * When the state is large, members keep the log entries that an absent member misses, so that it
+ * needs no snapshot. They also commit their stores at different times.
  */
 @Tag("slow")
 class KeptLogTest {
@@ -137,7 +137,7 @@ class KeptLogTest {
   }
 
   @Test
-  void a_follower_fetches_only_what_it_missed_and_then_the_log_is_released() {
+  void a_follower_fetches_only_the_entries_it_missed_and_then_the_kept_entries_are_deleted() {
     Cluster cluster = start(LARGE, SnapshotSettings.DEFAULTS);
     String absent = writeWithoutAFollower(cluster);
     assertThat(cluster.others(absent))
@@ -149,7 +149,7 @@ class KeptLogTest {
   }
 
   @Test
-  void the_log_is_released_when_the_member_is_removed() {
+  void the_kept_entries_are_deleted_when_the_absent_member_is_removed() {
     Cluster cluster = start(LARGE, SnapshotSettings.DEFAULTS);
     List<String> left = cluster.others(writeWithoutAFollower(cluster));
     cluster.awaitChanged(cluster.changeMembers(cluster.awaitLeader(), left.toArray(String[]::new)));
@@ -191,7 +191,7 @@ class KeptLogTest {
   }
 
   @Test
-  void the_log_stays_when_all_other_members_restart() {
+  void the_entries_kept_for_an_absent_member_survive_a_restart_of_all_other_members() {
     Cluster cluster = start(LARGE, SnapshotSettings.DEFAULTS);
     String absent = writeWithoutAFollower(cluster);
     cluster.others(absent).forEach(cluster::restart);
@@ -212,13 +212,13 @@ class KeptLogTest {
   }
 
   @Test
-  void members_with_full_logs_commit_at_different_times() {
+  void members_with_full_logs_commit_their_stores_at_different_times() {
     var unused = start(LARGE, SnapshotSettings.DEFAULTS);
     assertThat(commits).hasSizeGreaterThan(3).doesNotHaveDuplicates();
   }
 
   @Test
-  void members_commit_at_different_times_and_no_later_than_the_setting_says() {
+  void members_commit_their_stores_at_different_times_within_the_configured_interval() {
     var unused = start(LARGE, new SnapshotSettings(40L, null, 1));
     assertThat(commits.subList(0, 3)).doesNotHaveDuplicates().allMatch(at -> at >= 28 && at <= 40);
   }

@@ -43,7 +43,7 @@ class KeyValueMutantsTest {
   }
 
   /**
-   * @param by the first failure must contain one of these texts
+   * @param by the message of the first failure must contain one of these texts
    */
   private static void assertCaught(String mutant, List<String> by, Variant variant) {
     for (int seed = 1; seed <= SEEDS; seed++) {

@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the committed commands to the specification, in log order. Each reply must match the
- * specification's reply, and each local read must match its state at the member's applied index.
- * {@link ClientChecks} verifies that the log order respects real-time order.
+ * Applies the committed commands to the {@link KeyValueSpecification}, in log order. Each reply
+ * must match the specification's reply. Each local read must match the state that the specification
+ * had at the member's applied index. {@link ClientChecks} verifies that the log order respects
+ * real-time order.
  */
 final class KeyValueOracle implements SimulationListener {
   private final Invariants invariants;

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member must flush its log before it commits its store, because recovery from a single member
- * needs a log that is not behind the store. The member briefly pauses applying commands while it
- * waits for that flush.
+ * A member must flush its log before it commits its store. If the group is later recovered from
+ * this member alone, the log must have every entry that the store has applied. The member briefly
+ * pauses applying commands while it waits for that flush.
  */
 @Tag("slow")
 class LogBeforeStoreTest {
@@ -124,7 +124,7 @@ class LogBeforeStoreTest {
   }
 
   @Test
-  void a_handover_answers_the_commands_that_were_held_back() {
+  void a_leader_that_hands_over_answers_the_commands_that_waited_for_its_flush() {
     cluster.holdWrites(leader);
     List<Operation> written = write(2 * SNAPSHOT_EVERY);
     String successor = cluster.others(leader).get(0);
@@ -136,7 +136,7 @@ class LogBeforeStoreTest {
   }
 
   @Test
-  void a_refused_backup_does_not_lengthen_the_pause_of_the_next_one() {
+  void a_refused_backup_does_not_make_the_next_backup_pause_commands_for_longer() {
     write(SNAPSHOT_EVERY + 5); // Commit the store once, so that later backups export it.
     cluster.awaitConverged();
     List<String> answers = backUpWhileTheDiskHangs();

@@ -115,7 +115,7 @@ class LostStoreUnderLoadTest {
   }
 
   @Test
-  void the_group_commits_and_the_heap_is_bounded_until_the_member_has_healed() {
+  void the_group_commits_and_the_heap_stays_bounded_while_the_member_fetches_the_state() {
     write(200);
     assertThat(cluster.member(healing).stoppedAt()).isPositive();
     cluster.member(leader).disk().trouble().hidesParts = false;

@@ -5,8 +5,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
 /**
- * A simulated machine that runs a member. Its coordination session starts and ends with the
- * member's process.
+ * A simulated machine that runs a member. The machine's session with the coordination group starts
+ * and ends with the member's process.
  */
 record MemberMachine(Simulator simulation, SimulatedMember node) implements SessionMachine {
 

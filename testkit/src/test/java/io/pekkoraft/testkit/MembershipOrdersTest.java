@@ -25,11 +25,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Replaces three members by three others in one change (Raft 6).
  *
- * <p>The first test delivers each configuration entry in every order, and crashes the leader after
- * each delivery. A committed change must survive, and the group must stay available.
+ * <p>The first test delivers each configuration entry to the members in every possible order, and
+ * crashes the leader after each delivery. A committed change must survive, and the group must stay
+ * available.
  *
- * <p>In the second test, one candidate has the entry and another does not. Both campaign in the
- * same term, and their vote requests are delivered in every order.
+ * <p>In the second test, one candidate has the configuration entry and another does not. Both
+ * campaign in the same term, and their vote requests are delivered in every order.
  */
 @Tag("slow")
 class MembershipOrdersTest {
@@ -156,8 +157,10 @@ class MembershipOrdersTest {
     play(Step.SETTLED, List.of(), NEW, settled);
     assertThat(joint).doesNotContain(0);
     QualityFigures.of("Three members replaced by three others")
-        .add("orders in which the change reaches the others", joint[0] + joint[1] + settled[1])
-        .add("of them with the old members after the loss of the leader", joint[0])
+        .add(
+            "orders in which the change reaches the other members",
+            joint[0] + joint[1] + settled[1])
+        .add("orders that leave the old members in place after the loss of the leader", joint[0])
         .write();
   }
 
@@ -167,9 +170,9 @@ class MembershipOrdersTest {
   private record Ask(String from, String voter) {}
 
   /**
-   * Returns the expected winner, or an empty string. Each voter grants the first request it gets. A
-   * candidate needs two old voters under the old configuration, two new voters under the new one,
-   * and both under the joint one.
+   * Returns the expected winner, or an empty string if no candidate wins. Each voter grants the
+   * first request it gets. A candidate needs the votes of two old voters under the old
+   * configuration, of two new voters under the new one, and of two of each under the joint one.
    */
   private static String winner(Step step, List<Ask> order) {
     Set<String> voted = new HashSet<>(List.of("b", "d"));

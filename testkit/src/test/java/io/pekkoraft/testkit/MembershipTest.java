@@ -56,8 +56,8 @@ class MembershipTest {
   }
 
   /**
-   * Every intermediate configuration must mark the member as a learner, because a new leader that
-   * takes over midway has no other way to know that.
+   * Every intermediate configuration must mark the member as a learner. A new leader that takes
+   * over midway has no other way to know that the member must not become a voter.
    */
   @Test
   void a_learner_that_lost_its_disk_stays_a_learner_throughout_its_readmission() {
@@ -117,7 +117,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_newcomer_that_does_not_run_never_votes() {
+  void a_new_member_does_not_become_a_voter_while_it_is_down() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -282,7 +282,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_member_that_runs_is_not_replaced() {
+  void a_running_member_is_not_replaced_by_another_incarnation() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     Configuration present = cluster.configuration();
@@ -365,7 +365,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_newcomer_whose_disk_does_not_answer_never_votes() { // C08
+  void a_new_member_does_not_become_a_voter_while_its_disk_hangs() { // C08
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();
@@ -470,7 +470,7 @@ class MembershipTest {
   }
 
   @Test
-  void every_member_is_replaced_under_load_and_loss() { // C12
+  void every_member_can_be_replaced_under_load_and_message_loss() { // C12
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.every(Duration.ofMillis(50), () -> cluster.members().forEach(this::proposeIfLeads));

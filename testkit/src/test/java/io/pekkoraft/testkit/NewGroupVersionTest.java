@@ -49,7 +49,7 @@ final class NewGroupVersionTest {
     return RaftTestKit.of(() -> new Versions(version));
   }
 
-  /** Returns the leader as soon as it is elected, unlike {@link Cluster#awaitLeader}. */
+  /** Returns the leader as soon as it is elected. {@link Cluster#awaitLeader} would wait longer. */
   private static String elected(Cluster cluster) {
     cluster.await("an election", Cluster.ELECTION_LIMIT, () -> cluster.leader() != null);
     return String.valueOf(cluster.leader());
@@ -101,7 +101,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_founder_with_older_code_decides_the_version_and_delays_nothing() {
+  void a_founder_with_older_code_limits_the_version_without_delaying_the_first_command() {
     for (int seed = 1; seed <= 6; seed++) {
       int older = 1 + seed % 2;
       Cluster cluster = knowing(3).seed(seed).start();
@@ -164,14 +164,14 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_group_with_one_version_waits_for_no_founder() {
+  void a_group_whose_code_has_only_version_1_does_not_wait_for_an_absent_founder() {
     Cluster cluster = knowing(1).start();
     cluster.crash("c");
     assertIsAppliedAtOnceBy(1, cluster);
   }
 
   @Test
-  void an_absent_member_delays_no_command_once_the_group_has_applied_one() {
+  void after_the_first_command_an_absent_member_delays_no_further_command() {
     Cluster cluster = knowing(1).start();
     firstVersion(cluster);
     cluster.crash("c");
@@ -215,7 +215,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_waiting_command_follows_a_transfer_and_waits_at_the_next_leader() {
+  void a_waiting_command_moves_to_the_new_leader_after_a_transfer_and_keeps_waiting() {
     Cluster cluster = knowing(2).start();
     cluster.crash("c");
     String leader = elected(cluster);

@@ -28,7 +28,10 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Drives one member by a script, which controls its network, disk, clock and peers. */
+/**
+ * Tests {@link NodeUnderTest}, which runs one member while the test controls that member's network,
+ * disk, clock and peers.
+ */
 class NodeUnderTestTest {
   private static final LogPosition EMPTY = LogPosition.ZERO;
 
@@ -96,7 +99,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_whole_write_is_scripted_step_by_step() {
+  void a_test_can_drive_a_write_step_by_step_from_proposal_to_reply() {
     node.recover();
     becomeLeader();
     assertThat(node.role()).isEqualTo(Role.LEADER);

@@ -23,7 +23,7 @@ class OldCopyTest {
   private SimulatedMember third;
 
   @BeforeEach
-  void a_follower_comes_back_without_what_it_acknowledged() {
+  void a_follower_comes_back_without_the_entries_it_acknowledged() {
     simulation.nodes().forEach(SimulatedMember::start);
     simulation.await(
         () -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader),

@@ -10,8 +10,9 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks L11: a member that starts from an old copy of its disk is detected by peers that remember
- * its later acknowledgements. The member then rejoins with a new incarnation.
+ * Checks the liveness property L11: if a member starts from an old copy of its disk, its peers
+ * detect this, because they remember that it acknowledged later entries. The member then rejoins
+ * with a new incarnation.
  */
 final class OlderCopy {
   private static final Duration LIMIT = Duration.ofSeconds(10);

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A verdict takes only the right member out of service, and that member's state does not spread.
+ * A member is <em>outvoted</em> when its state differs from the state on which a majority of the
+ * voters agrees. Tests that only such a member is reported as not ready, and that no other member
+ * copies its state.
  */
 @Tag("slow")
 class OutvotingTest {
@@ -49,7 +51,7 @@ class OutvotingTest {
   }
 
   @Test
-  void a_member_that_was_right_is_not_outvoted_when_the_repaired_leader_returns() {
+  void a_member_with_the_correct_state_is_not_outvoted_when_the_repaired_leader_returns() {
     lead(a);
     compareStates(1, 0, 0);
     assertThat(notReady()).containsExactly(a);
@@ -65,7 +67,7 @@ class OutvotingTest {
   }
 
   @Test
-  void a_member_that_forgets_its_own_difference_in_a_restart_outvotes_nobody() {
+  void no_member_is_outvoted_when_a_restart_makes_one_forget_that_its_state_differed() {
     lead(a);
     compareStates(0, 1, 2);
     compareStates(0, 0, 0);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks liveness while some links stay cut. A leader that still reaches a quorum must keep its
- * term and keep committing (L7). Otherwise a successor must be elected in time, if any member can
- * win (L1, L2).
+ * term and keep committing (liveness property L7). If the leader reaches no quorum and some member
+ * can win an election, a successor must be elected (L1) and must commit (L2) in time.
  */
 final class PartialPartition {
   private static final int SECONDS = 60;
@@ -49,7 +49,7 @@ final class PartialPartition {
     throw simulation.invariants().violation("L1 a leader is elected", "there is none");
   }
 
-  /** Cuts random links, but keeps both directions between the leader and a quorum. */
+  /** Cuts random links, but keeps the leader connected to a quorum in both directions. */
   private void cutSome(SimulatedMember leader) {
     int kept = 1 << leader.index();
     for (int left = simulation.configuration().quorum() - 1; left > 0; ) {
@@ -142,7 +142,10 @@ final class PartialPartition {
     }
   }
 
-  /** Returns a leader that reaches a quorum, or null. Any other leader will soon step down. */
+  /**
+   * Returns a leader that reaches a quorum, or null. A leader without a quorum is ignored, because
+   * it will soon step down.
+   */
   private @Nullable SimulatedMember leading() {
     return simulation.nodes().stream()
         .filter(node -> node.isLeader() && reachesQuorum(node))

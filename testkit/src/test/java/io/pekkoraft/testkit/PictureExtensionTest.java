@@ -14,7 +14,10 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 @Tag("slow")
 class PictureExtensionTest {
-  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
+  /**
+   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
+   * Test} or {@code IT}.
+   */
   @ExtendWith(PictureExtension.class)
   static class Story {
     @Test

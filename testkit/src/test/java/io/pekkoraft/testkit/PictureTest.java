@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 class PictureTest {
   private static final String WHERE = "picture: ";
 
-  /** Parses the page's message rows: kind, from, to, sent, step, fate, end, step, flags. */
+  /**
+   * Parses the page's table of messages. The columns are: kind, sender, receiver, send time,
+   * sending step, fate (such as delivered or lost), end time, receiving step, and flags.
+   */
   private static List<long[]> messages(Picture picture) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
@@ -152,7 +155,7 @@ class PictureTest {
   }
 
   @Test
-  void a_seed_that_fails_is_run_again_and_says_where_its_picture_is() throws IOException {
+  void a_failing_seed_is_run_again_and_the_failure_names_the_picture_file() throws IOException {
     assertThatThrownBy(
             () ->
                 Pictures.ofSimulator(
@@ -190,7 +193,7 @@ class PictureTest {
     assertThat(messages(picture, "AppendEntries")).anyMatch(row -> row.contains("five"));
   }
 
-  /** The rows of messages of a kind. */
+  /** Returns the page's rows for the messages of the given kind. */
   private static List<String> messages(Picture picture, String kind) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
@@ -223,7 +226,10 @@ class PictureTest {
     assertThat(laneOfViolation(picture)).isNotNegative();
   }
 
-  /** Returns the lane of the violation, which is the step of kind 6. */
+  /**
+   * Returns the diagram's lane in which the invariant violation is drawn. The page stores a
+   * violation as a step of kind 6.
+   */
   private static int laneOfViolation(Picture picture) {
     String html = picture.html();
     Matcher row =

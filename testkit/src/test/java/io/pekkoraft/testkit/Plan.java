@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
  * of faults, so that those kinds are explored in depth (swarm testing). A plan can be printed as
  * one line, edited and replayed, which is how failures are shrunk.
  *
- * @param seed determines the {@link SwarmSetup} and, together with {@code chance}, all delays and
- *     losses
+ * @param seed determines the {@link SwarmSetup}. Together with {@code chance}, it also determines
+ *     all delays and message losses
  * @param chance normally 0; another value gives the same steps with different delays
  * @param members the size of the group
  * @param faultMicros the duration of the fault phase
@@ -28,7 +28,10 @@ record Plan(
   private static final int RARER = 16;
   private static final long SEED_BITS = 0xFFFFFFFFL;
 
-  /** The longest time that clients keep running after the faults. They stop on recovery. */
+  /**
+   * The longest time that clients keep running after the faults. They stop earlier if the group has
+   * recovered.
+   */
   private static final long CALM_MICROS = 12_000 * MICROS_PER_MS;
 
   /** Faults that are permanent or affect all members. Each occurs at most twice in a run. */
@@ -96,13 +99,14 @@ record Plan(
     return new Plan(seed, 0, members, faultMicros, partial, steps);
   }
 
-  /** Returns whether the seed's run includes membership changes, as most do. */
+  /** Returns whether this seed's run includes membership changes. Most runs do. */
   private static boolean changesMembers(long seed) {
     return seed % 8 != 7 && !hasFixedMembers(seed);
   }
 
   /**
-   * Returns whether members repeatedly lose their disks and rejoin in the seed's run, as in most.
+   * Returns whether members repeatedly lose their disks and rejoin in this seed's run. That is true
+   * for most seeds.
    */
   private static boolean losesDisks(long seed) {
     return seed % 8 != 4 && !hasFixedMembers(seed);
@@ -119,7 +123,8 @@ record Plan(
 
   /**
    * Returns whether a step may depose the leader. Runs with an autopilot drop most such steps,
-   * because each new leader restarts the wait for an absent member.
+   * because the autopilot acts only after a member has been absent for some time, and each new
+   * leader measures that time from zero.
    */
   private static boolean deposes(StepKind kind) {
     return kind == StepKind.TRANSFER || (kind.isFault() && kind != StepKind.WEATHER);

@@ -15,7 +15,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** When the state machine throws, a member stops applying commands but still takes part in Raft. */
+/**
+ * When the state machine throws, a member stops applying commands but still takes part in Raft. It
+ * applies commands again after it has fetched another member's state, or after an operator has
+ * committed a <em>skip</em>: an entry that tells all members to leave out the poisoned command.
+ */
 class PoisonedCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -127,7 +131,7 @@ class PoisonedCommandTest {
     StoppedApplying one = awaitAllStopped();
     assertThat(skip(leader, one.index(), one.chainHash())).isInstanceOf(Outcome.Committed.class);
     cluster.await(
-        "all have gone on to the next",
+        "all have gone on to the next poisoned command",
         TIMEOUT,
         () -> cluster.members().stream().allMatch(member -> isStoppedAfter(member, one.index())));
     StoppedApplying two = awaitAllStopped();
@@ -161,7 +165,10 @@ class PoisonedCommandTest {
     return stopped != null && stopped.index() > index;
   }
 
-  /** One follower has the skip entry when the leader crashes, and commits it as the next leader. */
+  /**
+   * One follower has the skip entry when the leader crashes. That follower becomes the next leader
+   * and commits the entry.
+   */
   @Test
   void a_skip_takes_effect_even_if_the_leader_crashes_before_committing_it() {
     String leader = cluster.awaitLeader();
@@ -197,7 +204,7 @@ class PoisonedCommandTest {
   }
 
   @Test
-  void if_only_the_leader_cannot_apply_a_command_it_hands_over_and_fetches_a_state() {
+  void a_leader_that_alone_fails_on_a_command_hands_over_and_fetches_the_state() {
     String leader = cluster.awaitLeader();
     assertThat(answer(poison(leader, leader))).isInstanceOf(Outcome.Indeterminate.class);
     assertThat(cluster.awaitLeaderAmong(cluster.others(leader))).isNotEqualTo(leader);
@@ -217,8 +224,8 @@ class PoisonedCommandTest {
   }
 
   /**
-   * A skip needs a majority whose snapshots do not include the command. Here, the leader and the
-   * isolated member form that majority.
+   * A command can be skipped only if a majority of the members has no snapshot that includes it.
+   * Here, the leader and the isolated member form that majority.
    */
   @Test
   void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
@@ -238,7 +245,10 @@ class PoisonedCommandTest {
     assertAllApplyAgain();
   }
 
-  /** The client's member learns of the commit and of the skip at the same time. */
+  /**
+   * The member that took the request learns at the same time that the command is committed and that
+   * it is skipped.
+   */
   @Test
   void a_pending_request_is_rejected_when_its_command_is_skipped() {
     String leader = cluster.awaitLeader();
@@ -251,7 +261,9 @@ class PoisonedCommandTest {
     cluster.await("the leader has it", TIMEOUT, () -> cluster.status(leader).lastIndex() == index);
     cluster.cutOneWay(away, leader);
     cluster.await(
-        "its own member has it", TIMEOUT, () -> cluster.status(away).lastIndex() == index);
+        "the forwarding member has the entry",
+        TIMEOUT,
+        () -> cluster.status(away).lastIndex() == index);
     cluster.isolate(away);
     cluster.releaseWrites(other);
     cluster.await("it is done", TIMEOUT, () -> cluster.status(leader).commitIndex() == index);
@@ -294,6 +306,7 @@ class PoisonedCommandTest {
     cluster.elapse(500);
     askForSnapshot(member);
     long last = cluster.appliedIndex(member);
-    cluster.await("it writes one", TIMEOUT, () -> cluster.status(member).snapshotIndex() >= last);
+    cluster.await(
+        "it writes a snapshot", TIMEOUT, () -> cluster.status(member).snapshotIndex() >= last);
   }
 }

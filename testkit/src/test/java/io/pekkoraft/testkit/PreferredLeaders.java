@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Checks L10: in a healthy group, a preferred member becomes the leader and stays the leader,
- * unless the autopilot reports a reason against it.
+ * Checks the liveness property L10: in a healthy group, a preferred member becomes the leader and
+ * stays the leader. The exception is a preferred member that, according to the autopilot's report,
+ * has given the leadership away.
  */
 final class PreferredLeaders {
   private static final Duration STABLE = Duration.ofSeconds(10);
 
-  /** Leadership may move several times, as membership changes finish and members become steady. */
+  /**
+   * The leadership may move several times, because membership changes may still be finishing, and
+   * the preferred members may become eligible one after another.
+   */
   private static final int MAX_LEADER_CHANGES = 5;
 
   private final Simulator simulation;

@@ -32,7 +32,7 @@ class PreparedClusterTest {
   // --- logs
 
   @Test
-  void a_log_that_was_written_before_is_committed_and_applied() {
+  void a_log_that_the_test_has_prepared_is_committed_and_applied() {
     down();
     for (String member : List.of("a", "b")) {
       cluster.writeLog(member, 1, List.of(ONE, FIVE));

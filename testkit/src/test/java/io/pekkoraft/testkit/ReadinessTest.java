@@ -7,7 +7,10 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A rolling restart proceeds when a member is ready, so a ready member must have caught up. */
+/**
+ * A rolling restart moves on to the next member as soon as the restarted one reports that it is
+ * ready. So a member must report that only after it has caught up.
+ */
 class ReadinessTest {
   private final Cluster cluster = Cluster.of(3);
   private final String leader = cluster.awaitLeader();

@@ -36,7 +36,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_change_and_its_retry_are_unknown_while_the_last_entry_is_uncommitted() {
+  void a_change_and_its_retry_have_an_unknown_outcome_while_the_last_entry_is_uncommitted() {
     cluster.commit(leader);
     Configuration all = cluster.configuration();
     Configuration two = all.without(NodeId.of(one));

@@ -11,9 +11,10 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks L12. A second process starts from a copy of a running member's disk, and some peers
- * connect to it instead of the original. The copy must stop permanently. The original must remain a
- * member, even after a restart, and the group must keep committing.
+ * Checks the liveness property L12: the original process outlives its copy. A second process starts
+ * from a copy of a running member's disk, and some peers connect to it instead of the original. The
+ * copy must stop permanently. The original must remain a member, even after a restart, and the
+ * group must keep committing.
  */
 final class SecondProcess {
   private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -104,13 +104,13 @@ final class SeedRuns {
     long seed = failedSeeds.values().iterator().next();
     Shrinker.Failure found = Shrinker.failure(Plan.of(seed), simulation -> {});
     if (found == null) {
-      return report + "the first did not fail when it ran again";
+      return report + "the first failing seed passed when it ran again";
     }
     Shrinker.Failure shrunk = new Shrinker(found, simulation -> {}, SHRINKING_NANOS).shrink();
-    report.append("the first, from ").append(found.events()).append(" events, shrunk to ");
+    report.append("the first failure, from ").append(found.events()).append(" events, shrunk to ");
     report.append(shrunk.events()).append(" events and ");
     report.append(shrunk.plan().steps().size()).append(" steps:\n").append(shrunk.report());
-    return report.append("\nbefore that:\n").append(found.report()).toString();
+    return report.append("\nbefore shrinking:\n").append(found.report()).toString();
   }
 
   Counters counters() {
@@ -133,7 +133,7 @@ final class SeedRuns {
     return operations;
   }
 
-  /** Returns the number of events per second and thread. */
+  /** Returns the number of events that one thread simulates per second. */
   long rate() {
     return Math.round(events / (busyNanos / 1e9));
   }

@@ -51,8 +51,8 @@ final class SessionClients {
   }
 
   /**
-   * Returns true for a quarter of the seeds that have continuous reads. These seeds also get
-   * sessions and timers.
+   * Returns whether the seed combines continuous reads with sessions and timers. A quarter of the
+   * seeds with continuous reads do so.
    */
   private static boolean besideReaders(long seed) {
     return Plan.reads(seed) && seed % 32 == 30;

@@ -1,6 +1,9 @@
 package io.pekkoraft.testkit;
 
-/** A simulated machine that runs a coordination session. It may also run a Raft member. */
+/**
+ * A simulated machine whose process has a session with the coordination group. It may also run a
+ * Raft member.
+ */
 interface SessionMachine {
 
   String name();

@@ -22,7 +22,7 @@ class SessionSwarmTest {
       retried += counters.get(Counters.Kind.SESSION_RETRIED);
       over += counters.get(Counters.Kind.SESSION_OVER);
     }
-    System.out.printf("sessions: %d answered, %d retried, %d over%n", answered, retried, over);
+    System.out.printf("sessions: %d answered, %d retried, %d ended%n", answered, retried, over);
     assertThat(answered).isGreaterThan(100L * RUNS);
     assertThat(retried).isGreaterThan(10L * RUNS);
     assertThat(over).isGreaterThan(RUNS);

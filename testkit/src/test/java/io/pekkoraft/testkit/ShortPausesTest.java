@@ -50,7 +50,9 @@ class ShortPausesTest {
     assertThat(elections).isZero();
   }
 
-  /** The time limit allows for ten heartbeats, each delayed by a pause. */
+  /**
+   * The time limit is long enough for ten heartbeats, even if each of them is delayed by a pause.
+   */
   @Test
   void a_leader_that_receives_no_replies_steps_down_despite_its_pauses() {
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a failing plan by delta debugging. It reduces the members, kinds of faults, steps and
- * time for as long as the same invariant is violated.
+ * Shrinks a failing plan by delta debugging. It removes members, kinds of faults and steps from the
+ * {@link Plan}, and shortens the run, as long as the same invariant is still violated.
  */
 final class Shrinker {
   /** The target number of events. A run of this size is short enough to read. */
@@ -34,7 +34,8 @@ final class Shrinker {
 
   /**
    * @param tamper modifies the simulator before each run
-   * @param limitNanos the real time after which the smallest failure so far is returned
+   * @param limitNanos the limit in real time. When it has passed, the smallest failure found so far
+   *     is returned
    */
   Shrinker(Failure failure, Consumer<Simulator> tamper, long limitNanos) {
     this.best = failure;
@@ -182,8 +183,9 @@ final class Shrinker {
   }
 
   /**
-   * Tries only the last steps, right after the first election and with many different random
-   * delays. An earlier step may seem necessary only because removing it changes the later delays.
+   * Tries plans that keep only the last steps, and start them right after the first election. Each
+   * such plan runs with many different random delays. An earlier step may seem necessary only
+   * because removing it changes the later delays.
    */
   private void lastStepsAlone() {
     Plan plan = best.plan();

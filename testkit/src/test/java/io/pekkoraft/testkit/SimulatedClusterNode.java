@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the production {@link NodeAgent} of one process on a model of Pekko Cluster. The model
- * gossips the membership, and removes a downed node without waiting for the others to agree.
+ * gossips the membership, and removes a downed node without waiting for the others to agree. The
+ * node's <em>work</em> stands for its entities and singletons. Each tick in which the node may run
+ * that work counts as one call of a message <em>handler</em>.
  */
 final class SimulatedClusterNode implements ClusterPort {
   private enum Status {
@@ -28,7 +30,10 @@ final class SimulatedClusterNode implements ClusterPort {
   /** The UID of the node that formed this node's Cluster. */
   final long cluster;
 
-  /** True if the node's list of members is wrong, so that its reports reach nobody. */
+  /**
+   * True if the node is configured with the wrong Raft members, so that its {@link Report}s never
+   * reach the coordination group.
+   */
   boolean isMisconfigured;
 
   private final DowningSwarm world;
@@ -38,7 +43,7 @@ final class SimulatedClusterNode implements ClusterPort {
   private long firstEpoch;
 
   /**
-   * @param memberEpoch the epoch of the process's member, or 0 if it has no member
+   * @param memberEpoch the epoch of the Raft member in this process, or 0 if the process has none
    * @param seed the node to join, or null to form a new Cluster
    */
   SimulatedClusterNode(
@@ -83,12 +88,15 @@ final class SimulatedClusterNode implements ClusterPort {
     return isAlive() && agent.mayRun(machine.localNanos());
   }
 
-  /** Whether Pekko would let this node take over the work of the other. */
+  /** Returns whether Pekko would let this node take over the other node's work. */
   boolean hasGivenUp(ClusterNode other) {
     return view.getOrDefault(other, Status.MEMBER) != Status.MEMBER;
   }
 
-  /** Returns the epoch of the node's first handler, or the current epoch if none has run. */
+  /**
+   * Returns the epoch in which the node first ran a handler, or its current epoch if it has not run
+   * one yet.
+   */
   long firstEpoch() {
     return firstEpoch == 0 ? agent.epoch() : firstEpoch;
   }

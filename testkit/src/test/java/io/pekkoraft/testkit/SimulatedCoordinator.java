@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the production {@link Grants} in one process of a member. */
+/**
+ * Runs the production {@link Grants}, the leader's side of the coordination protocol, on a
+ * simulated member. An instance lasts until the member's process ends.
+ */
 final class SimulatedCoordinator {
   private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(2);
 

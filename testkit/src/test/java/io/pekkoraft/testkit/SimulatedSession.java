@@ -13,8 +13,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production {@link Holding} in one process. Its singletons handle messages continuously,
- * and leases are acquired and released at random.
+ * Runs the production {@link Holding}, a session's side of the coordination protocol, in one
+ * simulated process. The process's singletons handle messages continuously, and the process
+ * acquires and releases leases at random.
  */
 final class SimulatedSession {
   private static final int SILENT_INTERVALS = 3;
@@ -160,7 +161,7 @@ final class SimulatedSession {
     }
   }
 
-  /** A singleton instance, which begins a handler only while its lease is valid. */
+  /** A singleton instance, which starts to handle a message only while its lease is valid. */
   private final class Instance {
     private final String name;
     private final long token;
@@ -214,7 +215,7 @@ final class SimulatedSession {
       return random.nextLong(world.longestGapNanos());
     }
 
-    /** Stops after the current handler has finished. */
+    /** Stops the instance after it has handled the current message. */
     private void stop() {
       stopping = true;
       if (!handling) {

@@ -14,8 +14,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * A command cannot be skipped once the databases have committed it, even if no snapshot in the log
- * records that commit.
+ * An operator can <em>skip</em> a command, so that no member applies it. That is no longer possible
+ * once the state machines have committed the command to their databases, even if the Raft log has
+ * no snapshot that records this database commit.
  */
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -31,7 +32,10 @@ class SkipWithDatabaseTest {
     cluster.awaitConverged();
   }
 
-  /** Proposes a command, lets all members commit it, and returns its index. */
+  /**
+   * Proposes a command, waits until it is committed in every member's Raft log, and returns its
+   * index.
+   */
   private long command() {
     cluster.propose(leader);
     cluster.elapse(500);

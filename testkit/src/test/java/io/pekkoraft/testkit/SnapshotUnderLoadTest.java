@@ -48,7 +48,9 @@ class SnapshotUnderLoadTest {
     }
   }
 
-  /** Returns the default settings with a twentieth of the log's size limit. */
+  /**
+   * Returns the default settings, except that the log's size limit is a twentieth of the default.
+   */
   private static NodeSettings settings() {
     NodeSettings defaults = NodeSettings.DEFAULTS;
     return new NodeSettings(

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Tag;
 /**
  * Checks every delivery order of the race in {@link StaleGrantTest}.
  *
- * <p>A follower has asked for pre-votes. Both the grants and some messages from the leader are in
- * flight. Any of them may be lost, and a grant may be duplicated or belong to the previous round. A
- * grant may count only if it belongs to the current round and arrives before any message from the
- * leader (thesis 9.6). Each order runs in a new group, and is compared with {@link
- * #expectsElection}.
+ * <p>A follower has asked for pre-votes. The replies that grant them (the <em>grants</em>) are in
+ * flight, and so are some messages from the leader. Any of them may be lost, and a grant may be
+ * duplicated or belong to the previous round. A grant may count only if it belongs to the current
+ * round and arrives before any message from the leader (thesis 9.6). Each order runs in a new
+ * group, and its result is compared with the prediction of {@link #expectsElection}.
  */
 @Tag("sweep")
 class StaleGrantEnumerationTest {
@@ -35,7 +35,10 @@ class StaleGrantEnumerationTest {
   private String asker = "";
   private long term;
 
-  /** The steps that deliver a grant of the current round, without their verbs. */
+  /**
+   * The descriptions of the steps that deliver a grant of the current round. Each description omits
+   * its first word, which is the step's action.
+   */
   private final Set<String> currentGrants = new HashSet<>();
 
   @RaftTest(members = 5)
@@ -44,7 +47,7 @@ class StaleGrantEnumerationTest {
   }
 
   @RaftTest(members = 5)
-  void old_grants_do_not_replace_lost_ones(Cluster cluster) {
+  void grants_of_the_previous_round_do_not_make_up_for_lost_grants(Cluster cluster) {
     check(cluster, race(cluster, 2, 2, Heartbeat.class).orLost());
   }
 
@@ -54,19 +57,19 @@ class StaleGrantEnumerationTest {
   }
 
   @RaftTest(members = 5)
-  void a_part_of_a_snapshot_is_leader_contact(Cluster cluster) {
+  void a_snapshot_part_from_the_leader_also_ends_the_round(Cluster cluster) {
     check(
         cluster,
         race(cluster, 2, 0).orLost().orDoubled().with("snapshot", () -> sendSnapshot(cluster)));
   }
 
   @RaftTest
-  void one_grant_decides_among_three_members(Cluster cluster) {
+  void one_current_grant_starts_an_election_in_a_group_of_three(Cluster cluster) {
     check(cluster, race(cluster, 1, 1, Heartbeat.class).orLost().orDoubled());
   }
 
   @RaftTest
-  void each_kind_of_leader_contact_ends_the_round_among_three_members(Cluster cluster) {
+  void each_kind_of_message_from_the_leader_ends_the_round_in_a_group_of_three(Cluster cluster) {
     check(
         cluster,
         race(cluster, 1, 1, Heartbeat.class, AppendEntries.class)
@@ -130,7 +133,10 @@ class StaleGrantEnumerationTest {
     return step.contains("PreVoteReply");
   }
 
-  /** The model: an election starts if a majority grants before any message from the leader. */
+  /**
+   * Predicts whether an election starts. It does if the follower has the pre-votes of a majority
+   * before any message from the leader arrives.
+   */
   private boolean expectsElection(int size, List<String> arrivals) {
     long granted =
         arrivals.stream()

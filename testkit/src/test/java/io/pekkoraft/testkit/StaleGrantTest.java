@@ -25,8 +25,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A stale pre-vote grant must not start an election that disrupts a live leader (thesis 9.6).
  *
  * <p>A follower times out and asks for pre-votes. A message from the leader arrives before the
- * deciding grant. That message ends the pre-vote round, so the follower must ignore the remaining
- * grants. {@link StaleGrantEnumerationTest} checks all delivery orders.
+ * grant that would complete the majority. That message ends the pre-vote round, so the follower
+ * must ignore the remaining grants. {@link StaleGrantEnumerationTest} checks all delivery orders.
  */
 @ExtendWith(PictureExtension.class)
 class StaleGrantTest {

@@ -47,7 +47,7 @@ class TransferScenarioTest {
     return leadership != null && leadership.holds(cluster.member(name).localNanos());
   }
 
-  /** Proposes through every member in turn, one each millisecond. */
+  /** Proposes one command each millisecond, through each member in turn. */
   private List<Operation> load(int millis) {
     List<Operation> operations = new ArrayList<>();
     List<SimulatedMember> nodes = cluster.simulator().nodes();

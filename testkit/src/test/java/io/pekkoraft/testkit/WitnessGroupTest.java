@@ -45,7 +45,10 @@ class WitnessGroupTest {
     cluster.awaitConverged();
   }
 
-  /** The witness is faster than the full follower, so it could get ahead of that follower. */
+  /**
+   * The witness has a faster disk than the full follower. If the witness's log got ahead, it would
+   * not vote for that follower, and no leader could be elected.
+   */
   @Test
   void the_group_goes_on_when_the_leader_dies_under_load() {
     String leader = cluster.awaitLeader();

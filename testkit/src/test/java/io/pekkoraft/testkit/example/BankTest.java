@@ -68,7 +68,7 @@ class BankTest {
     cluster.writeLog("b", 2, List.of("deposit ann 5".getBytes(UTF_8))); // term 2
     cluster.members().forEach(cluster::start);
 
-    cluster.elapse(Duration.ofMillis(1_001)); // members that have just started give no vote
+    cluster.elapse(Duration.ofMillis(1_001)); // members refuse to vote just after their start
     cluster.fireElectionTimer("b");
     cluster.awaitConverged();
     assertThat(cluster.leader()).isEqualTo("b");

@@ -61,7 +61,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void the_statement_with_a_fencing_token_refuses_an_older_instance()
+  void the_documented_sql_refuses_a_write_with_an_older_fencing_token()
       throws IOException, SQLException {
     String page = Files.readString(root().resolve("docs/singleton.md"));
     String update = page.split("```sql\n", -1)[1].split("```", -1)[0];
@@ -77,7 +77,7 @@ class DocumentedExamplesTest {
     }
   }
 
-  /** Compares a page's examples with their sources, and returns their names. */
+  /** Compares a page's examples with their sources, and returns the names of the examples. */
   private static List<String> shownBy(Path file) throws IOException {
     String page = Files.readString(file);
     List<String> shown = new ArrayList<>();

@@ -75,7 +75,10 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
     return place;
   }
 
-  /** Captures the version just committed, so it can be written while more commands are applied. */
+  /**
+   * Captures the version of the store that was just committed. That version can then be written to
+   * a snapshot while more commands are applied.
+   */
   @Override
   public CapturedState capture() {
     MVStore.TxCounter usage = store.registerVersionUsage();
@@ -108,8 +111,8 @@ final class Stock implements StateMachine, DurableState, AutoCloseable {
   }
 
   /**
-   * Commits in batches, because the snapshot may be large. {@link #rollback} discards the batches
-   * unless {@link #commit} has followed them.
+   * Writes the snapshot to the store in batches, because it may be large. If the process crashes
+   * before the next call of {@link #commit}, {@link #rollback} removes those batches.
    */
   @Override
   public void restore(InputStream in) throws IOException {

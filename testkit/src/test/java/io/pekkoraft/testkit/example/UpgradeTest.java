@@ -67,13 +67,13 @@ class UpgradeTest {
     awaitVersion(cluster, cluster.members(), 2);
     assertThat(visit(cluster, "cid")).isEqualTo("5");
     assertThat(visit(cluster, "cid")).isEqualTo("5");
-    cluster.restart(cluster.awaitLeader()); // from its snapshot and its log
+    cluster.restart(cluster.awaitLeader()); // rebuilds its state from snapshot and log
     assertThat(visit(cluster, "cid")).isEqualTo("5");
     cluster.awaitConverged();
   }
 
   @Test
-  void a_leader_may_die_in_the_middle_of_the_change() {
+  void the_upgrade_completes_even_if_the_leader_restarts_midway() {
     for (int seed = 1; seed <= 20; seed++) {
       Cluster cluster = KIT.seed(seed).start();
       visit(cluster, "ann");
@@ -100,7 +100,7 @@ class UpgradeTest {
   @Test
   void a_downgraded_member_stops_applying_while_the_others_continue() {
     Cluster cluster = upgraded(KIT);
-    String leader = cluster.awaitLeader(); // must hand over if it is elected again
+    String leader = cluster.awaitLeader(); // after its downgrade, it must not stay the leader
     cluster.restart(leader, OldVisitors::new);
     assertNeedsUpgrade(cluster, leader);
     cluster.elapse(Duration.ofSeconds(10));

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Counts visits. Version 2 ignores consecutive visits by the same visitor. */
+/** Counts visits. Version 2 counts consecutive visits by the same visitor as one visit. */
 class Visitors implements StateMachine {
   private int version = 1;
   private String last = "";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class VisitsTest {
 
   @Test
-  void a_clock_in_the_state_is_found() {
+  void the_determinism_check_detects_a_state_machine_that_reads_a_clock() {
     List<byte[]> visitors = List.of("ann".getBytes(UTF_8), "bob".getBytes(UTF_8));
     DeterminismViolation found =
         catchThrowableOfType(
@@ -28,7 +28,7 @@ class VisitsTest {
   }
 
   @Test
-  void a_cluster_finds_it_too() {
+  void a_simulated_group_detects_a_state_machine_that_reads_a_clock() {
     Cluster cluster = RaftTestKit.of(Visits::new).start();
     String leader = cluster.awaitLeader();
     InvariantViolation found =

@@ -43,7 +43,7 @@ class WorkQueueTest {
     cluster.elapse(Duration.ofSeconds(61)); // virtual time, so the test does not wait
     assertThat(ask(cluster, quick, "take")).isEqualTo("mail");
 
-    quick.close(); // after a crash, the session would expire in five minutes
+    quick.close(); // without this call, the session would last another five minutes
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(ask(cluster, slow, "take")).isEqualTo("mail");
     assertThat(ask(cluster, slow, "done mail")).isEqualTo("thanks");
@@ -67,7 +67,7 @@ class WorkQueueTest {
   }
 
   @RaftTest(stateMachine = WorkQueue.class)
-  void a_command_with_a_key_acts_once(Cluster cluster) {
+  void a_command_with_an_idempotency_key_takes_effect_once(Cluster cluster) {
     String leader = cluster.awaitLeader();
     byte[] add = "add mail".getBytes(UTF_8);
     for (String name : cluster.members()) {

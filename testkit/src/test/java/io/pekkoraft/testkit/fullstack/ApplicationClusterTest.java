@@ -139,7 +139,8 @@ class ApplicationClusterTest {
   private record Question(ActorRef<String> replyTo) {}
 
   /**
-   * Asks an actor that replies after a second. Returns the reply time plus the run's trace hash.
+   * Asks an actor that replies after a second. Returns the sum of the reply time and the run's
+   * trace hash, so that one number shows whether two runs are the same.
    */
   private static long answeredAfterNanos() {
     List<ActorRef<Question>> actors = new ArrayList<>();
@@ -190,7 +191,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void the_run_fails_if_an_instance_acts_after_its_successor() {
+  void the_run_fails_if_a_singleton_instance_acts_after_its_successor_has_acted() {
     Instances instances = Instances.of("one");
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster cluster =

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * A simulated directory cannot be removed. It counts as deleted once no crash can bring any of its
- * files back.
+ * The simulation has no operation that removes a directory. Instead, a directory counts as deleted
+ * once all its files are deleted and a crash can no longer bring any of them back.
  */
 class EmptiedDirectoryTest {
   @Test

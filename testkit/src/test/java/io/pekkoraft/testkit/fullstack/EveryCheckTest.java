@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 class EveryCheckTest {
   private static final Path MUTANTS = Path.of("src/test/resources/mutants");
 
-  /** The classes with the checks. The random run's own checks, L1 to L5 and L7, are excluded. */
+  /**
+   * The classes that check the invariants. The list omits the classes of the random run, which
+   * check the liveness properties L1 to L5 and L7.
+   */
   private static final List<String> CHECKS =
       List.of(
           "AcknowledgementSafety",
@@ -42,7 +45,7 @@ class EveryCheckTest {
           "\"((?:I\\d+|L\\d) [^\"]+|a snapshot's file is there|what arrives is[^\"]+"
               + "|bytes that nobody[^\"]+)\"");
 
-  /** Matches the line of a mutant that names the invariant which the mutant must violate. */
+  /** Matches the line in a mutant's file that says which invariant the mutant must violate. */
   private static final Pattern VIOLATES = Pattern.compile("(?m)^violates: (.+)$");
 
   private static Set<String> found(Pattern pattern, String text) {

@@ -13,9 +13,9 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Damages or deletes the files of stopped members. The loss is permanent, so only a minority is
- * ever affected. A member that has lost data must fail and report why. After harmless damage, a
- * member may continue.
+ * Damages or deletes the files of stopped members. The loss is permanent, so the faults never
+ * affect more than a minority of the members. A member that has lost data must fail and report why.
+ * After harmless damage, a member may continue.
  */
 final class FileFaults {
   private static final long RETRY_MILLIS = 300;
@@ -31,10 +31,13 @@ final class FileFaults {
   private final Set<String> struck = new TreeSet<>();
   private final Set<String> wiped = new TreeSet<>();
 
-  /** How often a previously damaged member was working again when it was next damaged. */
+  /**
+   * Counts the times that a member was chosen for further damage while it was working despite
+   * earlier damage.
+   */
   private int withoutLoss;
 
-  /** How many of the affected members are working at the end. */
+  /** The number of damaged or wiped members that are working at the end of the run. */
   private int takingPart;
 
   FileFaults(
@@ -103,8 +106,8 @@ final class FileFaults {
   }
 
   /**
-   * Damages a member's files. Compares its flushed events before and after, to decide whether data
-   * was lost.
+   * Damages a member's files. Compares the member's flushed events before and after the damage, to
+   * decide whether data was lost.
    */
   private boolean damage(String name) {
     Machine machine = cluster.machine(name);

@@ -72,7 +72,7 @@ final class ForgedGroup {
   // --- disks
 
   /**
-   * @param payload the command byte of every entry, which lets a test build differing logs
+   * @param payload the one-byte command of every entry. Different values give different logs
    * @param terms the term of each entry, starting at index 1
    */
   static List<LogEntry> log(int payload, int... terms) {

@@ -19,13 +19,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects key-value clients to a full-stack group. A request is indeterminate if its process ends
- * or is paused before replying. Any other request must be answered by its deadline (L5).
+ * Connects key-value clients to a full-stack group. If the process that took a request ends or is
+ * paused before it replies, the outcome counts as indeterminate. Any other request must be answered
+ * by its deadline (liveness property L5).
  */
 final class FullStackClients implements KeyValueClients.Group<String> {
   private static final int MAX_PADDING = 300;
 
-  /** Allows for slow clocks, and for deadlines being checked only periodically. */
+  /**
+   * The factor by which a reply may exceed its timeout, because clocks may be slow and deadlines
+   * are checked only periodically.
+   */
   private static final double TOLERANCE = 1.1;
 
   private static final long TOLERANCE_NANOS = 100_000_000;
@@ -162,7 +166,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
       if (machine.boot() != boot) {
         onOutcome(new Outcome.Indeterminate("its process has ended"));
       } else if (machine.isPaused() || machine.resumedNanos() >= askedNanos) {
-        onOutcome(new Outcome.Indeterminate("its process stood still"));
+        onOutcome(new Outcome.Indeterminate("its process was paused"));
       } else {
         world.violation(
             "L5 no client waits beyond its deadline",

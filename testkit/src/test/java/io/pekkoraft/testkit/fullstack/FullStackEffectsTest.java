@@ -26,7 +26,10 @@ class FullStackEffectsTest {
   /** The mails sent by all members. */
   private final List<String> sent = new ArrayList<>();
 
-  /** The results of the next attempts. When the list is empty, attempts succeed. */
+  /**
+   * The results of the next attempts to send a mail. When the list is empty, every attempt
+   * succeeds.
+   */
   private final List<CompletableFuture<Void>> answers = new ArrayList<>();
 
   /** Sends a mail for each command. */
@@ -56,8 +59,8 @@ class FullStackEffectsTest {
   }
 
   /**
-   * Commits a mail, and returns its expected id and text. The id's prefix encodes epoch 1 and term
-   * 1.
+   * Commits a command that sends a mail, and returns the mail's expected id and text. The id's
+   * prefix encodes epoch 1 and term 1.
    */
   private static String commit(FullStackCluster cluster, String mail) {
     long index = cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index();

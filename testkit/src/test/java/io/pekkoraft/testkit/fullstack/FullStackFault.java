@@ -68,14 +68,17 @@ public enum FullStackFault {
   }
 
   /**
-   * Returns whether this fault has a separate random generator and schedule. Adding such a kind
-   * does not change the runs that do not use it.
+   * Returns whether this fault has a separate random generator and schedule. A new kind of fault
+   * that is scheduled separately leaves all runs without that fault unchanged.
    */
   boolean isScheduledSeparately() {
     return compareTo(DAMAGE) >= 0;
   }
 
-  /** Returns whether this fault is a discrete event on the main schedule. */
+  /**
+   * Returns whether this fault is injected as a single event by the schedule that most faults
+   * share. Continuous faults and separately scheduled ones are not.
+   */
   boolean isEvent() {
     return switch (this) {
       case LOSS, DUPLICATION, REORDERING, CLOCK_DRIFT, SCHEDULING, UNFLUSHED_LOSS -> false;

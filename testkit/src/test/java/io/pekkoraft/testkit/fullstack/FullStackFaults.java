@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** Injects the faults of a plan one after another, and undoes each after a while. */
 final class FullStackFaults {
   /**
-   * The number of messages after which a run must have seen each planned message fault. At a fault
-   * rate of 2%, only one run in 24,000 sees none.
+   * A run with at least this many messages must have seen each planned message fault. At a fault
+   * rate of 2%, only one such run in 24,000 misses the fault by chance.
    */
   private static final int ENOUGH_MESSAGES = 500;
 
-  /** Limits the wait for a storage call, because a failed or idle member does not use its disk. */
+  /**
+   * The longest time that a planned power loss waits for a storage call to interrupt. The limit is
+   * needed because a failed or idle member does not use its disk.
+   */
   private static final Duration POWER_LOSS_TIMEOUT = Duration.ofSeconds(1);
 
   private final FullStackCluster cluster;
@@ -59,8 +62,8 @@ final class FullStackFaults {
   }
 
   /**
-   * Returns the planned faults that never occurred. Ignores the loss of unflushed data, which
-   * depends on timing, and message faults in runs with few messages.
+   * Returns the planned faults that never occurred. The loss of unflushed data is never listed,
+   * because it depends on timing. Message faults are not listed if the run had few messages.
    */
   List<FullStackFault> missing() {
     return counts.entrySet().stream()

@@ -54,7 +54,10 @@ record FullStackPlan(
     return faults.contains(fault);
   }
 
-  /** Returns the enabled event faults, sorted so that runs are reproducible. */
+  /**
+   * Returns the enabled faults that are injected as single events. They are sorted, so that runs
+   * are reproducible.
+   */
   List<FullStackFault> events() {
     return faults.stream().filter(FullStackFault::isEvent).sorted().toList();
   }

@@ -63,7 +63,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void a_member_starts_again_and_again_in_one_actor_system() {
+  void a_member_can_be_restarted_many_times_in_one_actor_system() {
     FullStackCluster cluster = FullStackCluster.of(3, 22, RegisterMachine::new);
     for (byte i = 1; i < 10; i++) {
       String leader = cluster.awaitLeader();

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a failing plan. It reduces the kinds of faults, the clients and the time for as long as
- * the same invariant is violated. Any change gives a different run, so each candidate gets several
- * attempts.
+ * Shrinks a failing plan. It removes kinds of faults and clients, and shortens the run, as long as
+ * the same invariant is still violated. Any change gives a different run, so each smaller plan gets
+ * several attempts to fail.
  */
 final class FullStackShrinker {
   private static final int CHANCES = 3;
@@ -29,7 +29,8 @@ final class FullStackShrinker {
 
   /**
    * @param run runs a plan, as {@link #failure} does
-   * @param limitNanos the real time after which the smallest failure so far is returned
+   * @param limitNanos the limit in real time. When it has passed, the smallest failure found so far
+   *     is returned
    */
   FullStackShrinker(
       Failure failure, Function<FullStackPlan, @Nullable Failure> run, long limitNanos) {
@@ -57,7 +58,10 @@ final class FullStackShrinker {
     }
   }
 
-  /** Reduces the time first, which keeps the start of the run and speeds up all later attempts. */
+  /**
+   * Returns the smallest failure found. The run is shortened first, because that leaves its
+   * beginning unchanged and speeds up all later attempts.
+   */
   Failure shrink() {
     lessTime();
     fewerFaults();

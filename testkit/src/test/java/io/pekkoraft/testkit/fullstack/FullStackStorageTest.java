@@ -70,14 +70,14 @@ class FullStackStorageTest {
         () -> status(cluster, name).role() == RaftStatus.Role.FAILED);
     List<Flight> sent = sent(cluster, name);
     cluster.elapse(Duration.ofSeconds(5));
-    assertThat(sent).as("a failed member acknowledges, grants and leads nothing").isEmpty();
+    assertThat(sent).as("a failed member sends no messages").isEmpty();
     assertThat(status(cluster, name).reason()).contains(why);
     assertThat(cluster.group(name).leadership()).isNull();
     assertThat(propose(cluster, name)).isInstanceOf(Outcome.MemberFailed.class);
   }
 
   @Test
-  void a_failed_flush_fails_the_leader_until_it_is_restarted() {
+  void a_failed_flush_takes_the_leader_out_of_service_until_it_is_restarted() {
     FullStackCluster cluster = FullStackCluster.of(3, 11, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();
@@ -95,7 +95,7 @@ class FullStackStorageTest {
   }
 
   @Test
-  void a_failed_directory_flush_fails_the_member_until_it_is_restarted() {
+  void a_failed_directory_flush_takes_the_member_out_of_service_until_it_is_restarted() {
     FullStackCluster cluster = FullStackCluster.of(3, 21, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String follower = cluster.others(cluster.awaitLeader()).get(0);

@@ -205,7 +205,8 @@ public final class FullStackSwarm {
   }
 
   /**
-   * Restarts a member with version 2. A member that is down or stopping gets it at its next start.
+   * Restarts a member with version 2. A member that is down or stopping gets the new version at its
+   * next start.
    */
   private void upgrade(String name) {
     cluster.upgrade(name, () -> stateMachine(2));
@@ -252,8 +253,9 @@ public final class FullStackSwarm {
   }
 
   /**
-   * Checks L1 to L4 for the members with intact files: a leader is elected soon and in few terms, a
-   * command commits through each member, and all members converge.
+   * Checks the liveness properties L1 to L4 for the members with intact files. A leader must be
+   * elected soon and within a few terms, a command sent to each member must commit, and all members
+   * must converge.
    */
   private void recover() {
     long termBefore = cluster.checks().highestTerm();
@@ -287,7 +289,10 @@ public final class FullStackSwarm {
     }
   }
 
-  /** Checks L7: the leader stays, even when the link between two followers is cut. */
+  /**
+   * Checks the liveness property L7: the leader stays, even when the link between two followers is
+   * cut.
+   */
   private void checkStableLeader() {
     String leader = cluster.awaitLeader();
     long term = cluster.checks().highestTerm();

@@ -39,7 +39,10 @@ class FullStackSwarmTest {
   /** A sweep of at least this many seeds must cover every kind of fault. */
   private static final int ENOUGH_SEEDS = 30;
 
-  /** The limit on extra seeds, which run until every kind of fault and damage has occurred. */
+  /**
+   * Extra seeds run until every kind of fault and damage has occurred. This is the maximum number
+   * of them.
+   */
   private static final int MOST_FURTHER_SEEDS = 100;
 
   private static final String TEST =
@@ -114,7 +117,7 @@ class FullStackSwarmTest {
       }
     }
     if (sum(results, Result::out) == 0) {
-      missing.add("damage that takes members out");
+      missing.add("damage that makes a member fail");
     }
     if (sum(results, Result::withoutLoss) == 0) {
       missing.add("damage that does not matter");
@@ -122,7 +125,10 @@ class FullStackSwarmTest {
     return missing;
   }
 
-  /** A regression test for the checks, which once rejected a valid result from a failed member. */
+  /**
+   * In this seed, a member replies with a valid result after it has failed. The invariant checks
+   * must accept that reply.
+   */
   @Test
   void a_slow_state_machine_may_reply_after_the_storage_has_failed() {
     assertThat(run(1050).faults()).containsKey(FullStackFault.FLUSH_ERROR);
@@ -140,13 +146,13 @@ class FullStackSwarmTest {
             .add("seeds", results.size())
             .add("steps", steps)
             .add("steps a second", Math.round(steps / seconds))
-            .add("looks at a disk", sum(results, Result::looks))
+            .add("times that the checks looked at a disk", sum(results, Result::looks))
             .add("statuses checked", sum(results, Result::statuses))
-            .add("operations searched", sum(results, Result::searched))
+            .add("operations checked for linearizability", sum(results, Result::searched))
             .add("acknowledged", sum(results, Result::acknowledged))
             .add("of unknown outcome", sum(results, Result::indeterminate))
-            .add("members that damage took out", sum(results, Result::out))
-            .add("damages that did not matter", sum(results, Result::withoutLoss));
+            .add("members that failed because of damage", sum(results, Result::out))
+            .add("cases of harmless damage", sum(results, Result::withoutLoss));
     figures.write();
     System.out.printf(
         "whole stack: %d seeds in %.1f s, %d steps, %.0f steps/s, %s%n",
@@ -170,7 +176,10 @@ class FullStackSwarmTest {
     assertThat(FullStackPlan.parse(calm.toString())).isEqualTo(calm);
   }
 
-  /** Uses a fake run, which fails if a plan has both faults and lasts more than two seconds. */
+  /**
+   * Uses a fake run, which fails if a plan has both a pause and a kill, and lasts more than two
+   * seconds.
+   */
   @Test
   void shrinking_keeps_only_the_faults_that_cause_the_failure() {
     EnumSet<FullStackFault> needed = EnumSet.of(FullStackFault.PAUSE, FullStackFault.KILL);

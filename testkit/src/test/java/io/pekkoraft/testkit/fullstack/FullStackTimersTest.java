@@ -21,13 +21,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** All members see the same log time, timers and session ends at the same entries. */
+/**
+ * At each log entry, all state machines see the same time. Timers fire and sessions end at the same
+ * entries on all members.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullStackTimersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Records every callback. Each command starts a ten-second timer of that name. */
+  /**
+   * Records every callback. Each command starts a ten-second timer whose name is the command's
+   * text.
+   */
   private static class Diary implements StateMachine {
     final List<String> lines = new ArrayList<>();
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** Pekko logs by sending messages to an actor, and that must not change the run of a seed. */
+/**
+ * Pekko logs by sending messages to an actor. Those messages must not affect the simulation, so a
+ * seed must give the same run at every log level.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("pekko-internals")
 class LogLevelTest {

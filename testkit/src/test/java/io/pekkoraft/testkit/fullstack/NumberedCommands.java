@@ -24,8 +24,8 @@ final class NumberedCommands implements StateMachine {
   }
 
   /**
-   * @param version the newest supported version; from version 2 on, snapshots start with their
-   *     version
+   * @param version the newest supported version. From version 2 on, a snapshot starts with the
+   *     number of the version that wrote it
    */
   NumberedCommands(StateMachine inner, boolean quick, int version) {
     this.inner = inner;
@@ -80,7 +80,8 @@ final class NumberedCommands implements StateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     if (inForce > 1 && in.read() != inForce) {
-      throw new IOException("a snapshot of another version than " + inForce);
+      throw new IOException(
+          "a snapshot of another version was given; the version in force is " + inForce);
     }
     inner.restore(in);
   }

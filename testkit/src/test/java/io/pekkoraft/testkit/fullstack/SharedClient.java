@@ -132,7 +132,10 @@ final class SharedClient {
     return "k" + random.nextInt(KEYS);
   }
 
-  /** Handles the outcome of a request, and checks that it arrives by the deadline (L5). */
+  /**
+   * Handles the outcome of a request, and checks that it arrives by the deadline (liveness property
+   * L5).
+   */
   private <T> void asked(
       String what, Duration timeout, CompletionStage<T> answer, Consumer<T> then) {
     CompletableFuture<T> awaited = answer.toCompletableFuture();
@@ -310,7 +313,10 @@ final class SharedClient {
         });
   }
 
-  /** Registers an ephemeral key, or releases the oldest one if there are enough. */
+  /**
+   * Registers an ephemeral key, or releases the oldest one if this process already holds the
+   * maximum number.
+   */
   private void register(Duration timeout) {
     registered.removeIf(one -> !one.isHeld());
     if (registered.size() >= MOST_SERVICES) {
@@ -378,7 +384,10 @@ final class SharedClient {
 
   // --- a watch
 
-  /** Starts a watch after the last revision that this machine has seen, even before a restart. */
+  /**
+   * Starts a watch after the last revision that this machine has seen. That revision is remembered
+   * across restarts.
+   */
   private void watch() {
     RaftMap.Watcher<String> watcher =
         new RaftMap.Watcher<>() {

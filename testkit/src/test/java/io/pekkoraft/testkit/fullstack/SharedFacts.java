@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records how {@link Structures} changes with each entry, and checks the clients' observations
- * against that record. The first member to apply an entry supplies its state. Changes are found by
- * comparing the keys before and after each entry, so the check of watches is independent of the
- * group's own change history.
+ * against that record. The state after an entry is read from the first member that applies that
+ * entry. Changes are found by comparing the keys before and after each entry. So watches can be
+ * checked without relying on the group's own change history.
  */
 final class SharedFacts {
-  /** Identifies an owner that holds a permit or waits for one. */
+  /** Identifies an owner that holds a permit of a lock or semaphore, or waits for one. */
   private record Claim(String lock, long session, String owner) {}
 
   /**
@@ -52,7 +52,7 @@ final class SharedFacts {
   private Map<String, Item> present = new TreeMap<>();
   private final Map<String, NavigableMap<Long, Item>> versions = new TreeMap<>();
 
-  /** The new values of the keys that each revision changed. */
+  /** Maps each revision to the keys that it changed, and their new values. */
   private final NavigableMap<Long, Map<String, Item>> changes = new TreeMap<>();
 
   private final Map<Claim, ClaimState> claims = new HashMap<>();
@@ -68,7 +68,10 @@ final class SharedFacts {
   private final StateSafety<Object> states = new StateSafety<>(this::violated);
   private final ClientSafety<Object> clients = new ClientSafety<>(this::violated);
 
-  /** The ids of the commands seen so far. Each counts as proposed once. */
+  /**
+   * The ids of the commands seen so far. Each id is reported to {@link ClientSafety} as proposed
+   * only once, when it is first seen.
+   */
   private final Set<Long> known = new HashSet<>();
 
   private final Set<Long> failed = new HashSet<>();
@@ -232,7 +235,7 @@ final class SharedFacts {
   /**
    * Called when the registration of an ephemeral key has an unknown outcome.
    *
-   * @param ownerRuns whether the client's process is still running, so that the key may exist
+   * @param ownerRuns whether the client's process is still running. While it is, the key may exist
    */
   void mayHave(String key, BooleanSupplier ownerRuns) {
     doubtful.put(key, ownerRuns);
@@ -280,7 +283,9 @@ final class SharedFacts {
         read + " at " + at + ": " + value + " instead of " + was);
   }
 
-  /** Returns the keys with a prefix, and their values at an index. */
+  /**
+   * Returns the keys that start with the prefix, and the values that they had at the given index.
+   */
   Map<String, String> valuesAt(String prefix, long at) {
     Map<String, String> values = new TreeMap<>();
     for (String key : versions.keySet()) {
@@ -330,7 +335,7 @@ final class SharedFacts {
     clients.acknowledged(id, at, () -> true); // the caller compares the result with its model
   }
 
-  /** A client was told that a command has certainly not been done. */
+  /** Called when a client is told that its command was certainly not done. */
   void notDone(long id) {
     if (failed.add(id)) {
       noteProposal(id);

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A state machine that embeds {@link Structures}, and counts all other commands. It reports each
- * step to {@link SharedFacts}.
+ * command, timer and session end to {@link SharedFacts}.
  */
 final class SharedMachine implements StateMachine {
   private final SharedFacts facts;

@@ -37,9 +37,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * One random run of five processes that share maps, locks and other structures. Three are members,
- * and two are remote clients. With an even seed, one of those two joins the group instead, and
- * replaces a member. All processes send requests continuously under faults. After the faults, no
- * lock or ephemeral key may remain without an owner.
+ * and two are remote clients. If the seed is even, one of those two is not a remote client: it
+ * joins the group and replaces a member. All processes send requests continuously under faults.
+ * After the faults, no lock or ephemeral key may remain without an owner.
  */
 final class SharedSwarm {
   static final Duration TIME_TO_LIVE = Duration.ofMillis(1_500);

@@ -15,16 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls and checks the status of every member. Between restarts, the term and the commit index
- * never decrease, and the applied index is current (I8). Committed entries are on the disks of a
- * majority (I7). A failed member reports a cause, and takes no further part in the group (I28).
+ * never decrease, and the status shows the current applied index (invariant I8). Committed entries
+ * are on the disks of a majority (I7). A failed member reports a cause, and takes no further part
+ * in the group (I28).
  */
 final class StatusChecks {
   private static final long GAP_NANOS = 200_000_000;
 
-  /** The prefix of the reason when the member's actor did not answer the status request. */
+  /** A status's reason starts with this text if the member's actor did not answer the request. */
   private static final String SILENT = "this member's actor does not answer";
 
-  /** The suffix of the reason when a child actor stopped without reporting a cause. */
+  /** A status's reason ends with this text if a child actor stopped without reporting a cause. */
   private static final String UNTOLD = " has stopped";
 
   /** One run of a member, from its start to its end. */

@@ -50,7 +50,7 @@ class StatusChecksTest {
         reason);
   }
 
-  /** Returns the valid status with another role, term and reason. */
+  /** Returns a copy of the valid status with the given role, term and reason. */
   private RaftStatus as(Role role, long term, String reason) {
     return status(
         role,
@@ -62,7 +62,7 @@ class StatusChecksTest {
         reason);
   }
 
-  /** Returns the valid status with other indexes. */
+  /** Returns a copy of the valid status with the given indexes. */
   private RaftStatus at(long commit, long applied, long durable, long last) {
     return status(valid.role(), valid.term(), commit, applied, durable, last, valid.reason());
   }

@@ -34,7 +34,10 @@ class WorldPictureTest {
 
   private final FullStackCluster cluster = FullStackCluster.of(3, 1, RegisterMachine::new);
 
-  /** Parses the page's message rows: kind, from, to, sent, step, fate, end, step, flags. */
+  /**
+   * Parses the page's table of messages. The columns are: kind, sender, receiver, send time,
+   * sending step, fate (such as delivered or lost), end time, receiving step, and flags.
+   */
   private static List<long[]> messages(Picture picture) {
     String html = picture.html();
     String rows = html.substring(html.indexOf("\"messages\":["), html.indexOf("\"steps\":["));
@@ -77,7 +80,7 @@ class WorldPictureTest {
     }
     assertThat(picture.html())
         .contains("PRE_CANDIDATE -\\u003e CANDIDATE in term", "committed at")
-        .as("role, log, commit and disk, identified by field index")
+        .as("the picture shows the role, log, commit and disk fields, each under its number")
         .containsPattern("\\d,1,\"LEADER\"")
         .containsPattern("\\d,5,\"2@1\"")
         .containsPattern("\\d,6,2")
@@ -101,7 +104,7 @@ class WorldPictureTest {
     network.releaseAll();
     network.holdNothing();
     cluster.elapse(Duration.ofMillis(10));
-    assertThat(count(picture, 3, 0)).as("held still").isZero();
+    assertThat(count(picture, 3, 0)).as("still held").isZero();
     assertThat(count(picture, 1, 2)).as("released").isBetween(2L, 3L);
     network.duplicate(1);
     cluster.elapse(Duration.ofMillis(150));

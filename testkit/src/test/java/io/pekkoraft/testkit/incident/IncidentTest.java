@@ -29,7 +29,10 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Merges the flight records of members with unsynchronized clocks into one picture. */
+/**
+ * Tests {@link Incident}, which merges the members' flight records (their recent messages and
+ * decisions) into one HTML diagram, even if the members' clocks are not synchronized.
+ */
 class IncidentTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
@@ -49,7 +52,10 @@ class IncidentTest {
     public void restore(InputStream in) {}
   }
 
-  /** The leader is cut off, another one is elected, and the old one comes back. */
+  /**
+   * Returns the records of a run in which the leader is cut off, another one is elected, and the
+   * old one comes back.
+   */
   private static List<FlightRecord> records() {
     FullStackCluster cluster = FullStackCluster.of(3, 1, Nothing::new);
     String old = cluster.awaitLeader();

@@ -28,7 +28,10 @@ class ApplicationExtensionTest {
   final ApplicationExtension five =
       ApplicationExtension.of(ApplicationTestKit.of(system -> {}).processes(5));
 
-  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
+  /**
+   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
+   * Test} or {@code IT}.
+   */
   static class Story {
     private final List<String> starts = new ArrayList<>();
     final ApplicationTestKit kit =

@@ -34,7 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs tests in every order through JUnit, and inspects the orders and the reports. */
+/**
+ * Tests {@link Orders}, which repeats a test once for each order in which the held messages can be
+ * delivered. An order is a list of <em>steps</em>, such as delivering or losing one message. A test
+ * can also name the steps itself. The tests here run sample tests through JUnit, and inspect the
+ * orders and the reports.
+ */
 @Tag("slow")
 class OrdersTest {
   private static final List<List<String>> ORDERS = new ArrayList<>();
@@ -51,7 +56,7 @@ class OrdersTest {
     return cluster.inEveryOrder(hold);
   }
 
-  /** Run only by the tests below. */
+  /** Only the tests below run this class. */
   static class Group {
     @TempDir Path directory;
 
@@ -124,7 +129,7 @@ class OrdersTest {
     }
   }
 
-  /** Run only by the tests below. Process a answers each number with a text. */
+  /** Only the tests below run this class. Process a answers each number with a text. */
   static class Application {
     private final List<String> received = new ArrayList<>();
 
@@ -198,7 +203,7 @@ class OrdersTest {
   }
 
   @Test
-  void the_replies_of_an_application_join_the_order() {
+  void the_replies_of_an_application_are_also_delivered_in_every_order() {
     assertThat(run(Application.class, "with_replies", ApplicationCluster.class)).isEmpty();
     assertThat(ORDERS)
         .hasSize(6)
@@ -213,22 +218,25 @@ class OrdersTest {
     "ends_early, does not repeat itself",
     "forgets_to_run, but not run()"
   })
-  void a_test_that_cannot_be_searched_fails_with_the_reason(String test, String reason) {
+  void a_test_whose_orders_cannot_be_enumerated_fails_with_the_reason(String test, String reason) {
     assertThat(run(Group.class, test, Cluster.class).get(0)).hasMessageContaining(reason);
     assertThat(printed).doesNotContain("passed");
   }
 
   @Test
-  void without_overtaking_only_messages_on_different_routes_change_places() {
+  void if_overtaking_is_ruled_out_only_messages_on_different_routes_change_places() {
     assertThat(run(Application.class, "without_overtaking", ApplicationCluster.class)).isEmpty();
     assertThat(ORDERS)
         .containsExactlyInAnyOrder(
             List.of("a1", "a2", "breply1", "breply2"), List.of("a1", "breply1", "a2", "breply2"));
   }
 
-  /** Otherwise shrinking could end at an order that the test has ruled out. */
+  /**
+   * If the step did not wait, shrinking a failed order could produce an order in which a message
+   * overtakes another, although the test has ruled that out.
+   */
   @Test
-  void without_overtaking_a_given_step_waits_for_the_earlier_messages() {
+  void if_overtaking_is_ruled_out_a_named_step_waits_for_the_earlier_messages() {
     Cluster cluster = Cluster.of(2);
     cluster.awaitLeader();
     cluster.hold(Heartbeat.class);
@@ -239,7 +247,7 @@ class OrdersTest {
   }
 
   @Test
-  void a_failed_order_shrinks_to_steps_that_hold_for_other_seeds() {
+  void a_failed_order_shrinks_to_steps_that_also_fail_with_other_seeds() {
     assertThat(run(Group.class, "fails", Cluster.class).get(0).getSuppressed()[0].getMessage())
         .containsSubsequence(
             "not to end with",
@@ -268,7 +276,7 @@ class OrdersTest {
   }
 
   @Test
-  void the_story_shows_which_message_has_overtaken_another() {
+  void the_description_of_a_run_shows_which_message_has_overtaken_another() {
     Cluster cluster = Cluster.of(2);
     cluster.awaitLeader();
     cluster.hold(Heartbeat.class);
@@ -278,9 +286,12 @@ class OrdersTest {
         .containsPattern("release Heartbeat .*#2\n(?s:.*)release Heartbeat [^#\n]*\n");
   }
 
-  /** A corrected program may send a message only after the one that it used to overtake. */
+  /**
+   * A failed order is often replayed after the bug is fixed. The fixed program may send a step's
+   * message later than before, so the step has to wait for it.
+   */
   @Test
-  void a_given_step_waits_until_its_message_is_sent() {
+  void a_named_step_waits_until_its_message_is_sent() {
     Cluster cluster = Cluster.of(2);
     cluster.awaitLeader();
     cluster.awaitConverged();
@@ -294,7 +305,7 @@ class OrdersTest {
   }
 
   @Test
-  void a_cluster_that_junit_has_not_made_takes_only_a_given_order() {
+  void a_cluster_created_without_the_junit_extension_can_run_only_an_explicit_order() {
     assertThat(heartbeats(Cluster.of(3)).run("lose Heartbeat leader->follower2"))
         .map(step -> step.split(" ", -1)[0])
         .containsExactly("lose", "deliver");

@@ -67,7 +67,7 @@ class RaftExtensionTest {
   }
 
   @RaftTest(stateMachine = Nothing.class, seeds = 3, firstSeed = 10)
-  void each_seed_gives_another_run(Cluster cluster) {
+  void each_seed_gives_a_different_run(Cluster cluster) {
     cluster.awaitLeader();
     assertThat(cluster.members()).hasSize(3);
     assertThat(TERMS_BEGAN_AT.add(cluster.now().toNanos())).isTrue();

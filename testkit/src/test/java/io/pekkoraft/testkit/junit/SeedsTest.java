@@ -16,7 +16,10 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 /** Runs a test through JUnit, and checks which seeds are used. */
 class SeedsTest {
 
-  /** Run only by the tests below. Maven skips it, because its name ends in neither Test nor IT. */
+  /**
+   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
+   * Test} or {@code IT}.
+   */
   static class Story {
     static final class Nothing implements StateMachine {
       @Override
@@ -33,7 +36,7 @@ class SeedsTest {
 
     @RaftTest(stateMachine = Nothing.class, seeds = 10)
     void that_always_fails(Cluster cluster) {
-      throw new AssertionError("at seed after seed, with members " + cluster.members());
+      throw new AssertionError("this test fails at every seed, with members " + cluster.members());
     }
   }
 

@@ -28,13 +28,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that random faults are recorded as steps, and that a failure shrinks to a few of them. */
+/**
+ * Tests that random faults are recorded as steps that can be replayed, and that a failing run is
+ * shrunk to the few steps that cause the failure.
+ */
 @Tag("slow")
 class ShrunkFaultsTest {
   private static final Duration SHORT = Duration.ofSeconds(15);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** Each command flips a bit. Its {@code restore} wrongly keeps the bits that are already set. */
+  /**
+   * A state machine in which each command flips a bit. It has a deliberate bug: {@code restore}
+   * keeps the bits that are already set.
+   */
   private static final class Bits implements StateMachine {
     private final BitSet bits = new BitSet();
 
@@ -55,7 +61,7 @@ class ShrunkFaultsTest {
     }
   }
 
-  /** Run only by the tests below. */
+  /** Only the tests below run this class. */
   static class Faulty {
     static final RaftTestKit KIT =
         RaftTestKit.of(Bits::new).commands(random -> new byte[] {(byte) random.nextInt(64)});
@@ -116,7 +122,7 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void a_restore_that_keeps_old_state_shrinks_to_a_step_that_fails_with_another_seed() {
+  void a_failure_from_a_faulty_restore_shrinks_to_one_step_that_also_fails_with_another_seed() {
     String report = report("keeps_old_state");
     String steps = report.split("\"\"\"", -1)[1].strip();
     assertThat(report.lines()).hasSizeLessThan(45);
@@ -133,7 +139,7 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void many_requests_do_not_displace_the_changes_of_role() {
+  void many_requests_do_not_push_the_role_changes_out_of_the_report() {
     String report = report("sends_many_requests");
     assertThat(report).contains("becomes candidate");
     assertThat(report.lines().filter(line -> line.contains("propose"))).hasSize(6);
@@ -141,7 +147,8 @@ class ShrunkFaultsTest {
 
   @ParameterizedTest
   @CsvSource({"2, cut off", "6, cut one way"})
-  void long_outages_are_counted_under_the_names_of_the_random_faults(long seed, String kind) {
+  void a_long_outage_is_counted_under_the_same_name_as_a_short_fault_of_its_kind(
+      long seed, String kind) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {}).processes(2).seed(seed).start()) {
       assertThat(cluster.faults(MINUTE)).containsKey(kind).doesNotContainKeys("isolate", "cut");
@@ -156,7 +163,7 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void the_recorded_faults_of_a_group_repeat_its_run() {
+  void replaying_the_recorded_faults_of_a_group_gives_the_same_run() {
     for (int seed = 1; seed <= 20; seed++) {
       Cluster random = RaftTestKit.protocol().seed(seed).start();
       random.faults(SHORT);
@@ -172,7 +179,7 @@ class ShrunkFaultsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void the_recorded_faults_of_an_application_repeat_its_run(int processes) {
+  void replaying_the_recorded_faults_of_an_application_gives_the_same_run(int processes) {
     ApplicationTestKit kit = ApplicationTestKit.of(system -> {}).processes(processes);
     try (ApplicationCluster random = kit.start();
         ApplicationCluster given = kit.start()) {
@@ -182,7 +189,11 @@ class ShrunkFaultsTest {
     }
   }
 
-  /** Overlapping cuts of one link are repaired twice, and the second repair has no effect. */
+  /**
+   * Returns the run's trace without the lines about healed links. Two equivalent runs may differ in
+   * those lines: if two cuts of one link overlap, the link is healed twice, and the second time has
+   * no effect.
+   */
   private static List<String> withoutRepairs(ApplicationCluster cluster) {
     return cluster.world().lines().stream().filter(line -> !line.contains("heal")).toList();
   }

@@ -76,7 +76,7 @@ public final class KeyValueBytes {
         String value = in.text();
         yield new KeyValueRequest.CompareAndSet(key, in.textOrNull(), value);
       }
-      default -> throw new IllegalArgumentException("no request: type " + in.type);
+      default -> throw new IllegalArgumentException("unknown request type " + in.type);
     };
   }
 
@@ -86,7 +86,7 @@ public final class KeyValueBytes {
       case DONE -> new KeyValueReply.Done();
       case REFUSED -> new KeyValueReply.Refused();
       case VALUE -> new KeyValueReply.Value(in.textOrNull());
-      default -> throw new IllegalArgumentException("no reply: type " + in.type);
+      default -> throw new IllegalArgumentException("unknown reply type " + in.type);
     };
   }
 

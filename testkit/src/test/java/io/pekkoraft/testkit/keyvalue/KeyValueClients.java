@@ -66,7 +66,8 @@ public final class KeyValueClients<M> {
   private boolean stopped;
 
   /**
-   * @param asker wraps the sending of requests; usually the identity
+   * @param asker wraps the {@link Asker} that sends the requests. It is usually the identity
+   *     function
    * @param mostGapNanos an upper bound on the mean pause between two operations of a client
    */
   public KeyValueClients(
@@ -93,7 +94,7 @@ public final class KeyValueClients<M> {
     }
   }
 
-  /** Stops starting new operations. */
+  /** Tells the clients to start no more operations. */
   public void stop() {
     stopped = true;
   }

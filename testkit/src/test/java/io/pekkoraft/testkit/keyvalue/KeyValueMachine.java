@@ -40,7 +40,8 @@ public class KeyValueMachine implements StateMachine {
     if (KeyValueBytes.request(query) instanceof KeyValueRequest.Get get) {
       return KeyValueBytes.of(new KeyValueReply.Value(values.get(get.key())));
     }
-    throw new IllegalArgumentException("a read that would write");
+    throw new IllegalArgumentException(
+        "a read that would write is not allowed: a query must be a Get request");
   }
 
   protected KeyValueReply apply(KeyValueRequest request) {

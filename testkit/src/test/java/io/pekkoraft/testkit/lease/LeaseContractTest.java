@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each bug in a lease implementation is caught by the matching test of {@link LeaseContract}. */
+/**
+ * Injects bugs into a lease implementation, and checks that the matching test of {@link
+ * LeaseContract} catches each of them.
+ */
 @Tag("slow")
 class LeaseContractTest {
 

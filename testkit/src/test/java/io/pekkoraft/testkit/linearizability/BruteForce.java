@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks linearizability directly from its definition, without a cache. It tries every order that
- * respects real time, using all completed operations and any subset of those with an unknown
- * outcome.
+ * Checks linearizability directly from its definition, without a cache. It tries every order of the
+ * operations that respects real time. An order contains all completed operations, and any subset of
+ * the operations with an unknown outcome.
  */
 final class BruteForce<S, I, O> {
   private final Specification<S, I, O> specification;

@@ -17,7 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks small histories whose verdicts are known. The numbers are call and return times. */
+/**
+ * Runs the checker on small histories that are known to be linearizable or not. The numbers in each
+ * operation are its call time and its return time.
+ */
 class KnownHistoriesTest {
   private static final Done DONE = new Done();
   private static final Refused REFUSED = new Refused();
@@ -284,7 +287,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void an_operation_ends_once() {
+  void an_operation_cannot_be_ended_twice() {
     History<KeyValueRequest, KeyValueReply> history = new History<>();
     History.Call<KeyValueRequest, KeyValueReply> call = history.invoke("c1", new Get("x"));
     call.failed();

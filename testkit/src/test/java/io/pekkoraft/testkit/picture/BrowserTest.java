@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the picture's page in a real browser. Skipped if Chromium is not installed. */
+/**
+ * Tests a {@link Picture}, the HTML diagram of a simulated run, in a real browser. Skipped if
+ * Chromium is not installed.
+ */
 @Tag("extended")
 @Tag("machine")
 class BrowserTest {
@@ -47,7 +50,7 @@ class BrowserTest {
     open(simulated);
   }
 
-  /** Opens a picture, and waits until it says that it is ready. */
+  /** Opens a picture, and waits until the page reports that it is ready. */
   private static void open(Path picture) {
     browser.open(picture.toUri().toString());
     browser.evaluate(
@@ -146,7 +149,10 @@ class BrowserTest {
     }
   }
 
-  /** Checks the canvas rather than the DOM, by moving the pointer across it. */
+  /**
+   * Messages and faults are drawn on a canvas and are not in the DOM. So the test finds them by
+   * moving the pointer across the canvas.
+   */
   @Test
   void hovering_over_messages_and_faults_shows_tooltips() {
     browser.press("v");

@@ -45,7 +45,7 @@ final class OldInstance {
     shop.on("b", system -> tell(remote));
     try {
       shop.elapse(SECOND);
-      throw new IllegalStateException("it has not failed");
+      throw new IllegalStateException("the run is expected to fail, but it has not");
     } catch (InvariantViolation violation) {
       shop.crash("b");
       return picture;

@@ -60,7 +60,7 @@ class PageTest {
   }
 
   @Test
-  void a_lost_message_ends_where_it_began() {
+  void a_lost_message_ends_at_its_send_time_and_has_no_receiving_step() {
     Recording recording = recording(10);
     recording.step(7, 0, Sort.OWN, "timer", null);
     recording.end(recording.sent(7, 0, 0, 1, new @Nullable Object[] {1L}), Fate.LOST, 7);

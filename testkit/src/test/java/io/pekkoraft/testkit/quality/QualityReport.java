@@ -27,7 +27,7 @@ final class QualityReport {
       long-running `soak` profile. An empty cell means that the figure was not measured in that run.
       """;
 
-  /** The values, keyed by heading, then measure, then column. */
+  /** The report's values, keyed first by heading, then by measure, and then by column. */
   private final Map<String, Map<String, Map<String, String>>> parts = new TreeMap<>();
 
   private QualityReport() {}

@@ -32,7 +32,7 @@ class QualityReportTest {
   }
 
   @Test
-  void a_figure_that_could_not_be_parsed_is_refused() {
+  void a_figure_that_would_break_the_file_format_is_refused() {
     QualityFigures figures = QualityFigures.of("Swarm");
     assertThatThrownBy(() -> figures.add("a=b", 1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> figures.add("a", "b\nc")).isInstanceOf(IllegalArgumentException.class);

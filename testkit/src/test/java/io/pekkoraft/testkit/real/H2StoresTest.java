@@ -16,7 +16,8 @@ class H2StoresTest {
   @TempDir Path temp;
 
   @Test
-  void the_whole_system_runs_on_h2_by_configuration_only() throws SQLException, IOException {
+  void the_whole_system_runs_on_h2_with_only_configuration_changes()
+      throws SQLException, IOException {
     JdbcStores.writeSnapshotStopAndGoOn(
         new JdbcStores.Database(
             "slick.jdbc.H2Profile$",

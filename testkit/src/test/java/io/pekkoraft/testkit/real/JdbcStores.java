@@ -69,8 +69,8 @@ final class JdbcStores {
     }
 
     /**
-     * Asserts that every documented key is a known setting. Connection settings are skipped,
-     * because a wrong key there already makes the connection fail.
+     * Asserts that every documented key is a known setting. The connection settings are not
+     * checked, because a wrong key among them would make the connection fail anyway.
      */
     private static void assertAllKeysAreRead(Config shown) {
       Config packaged = ConfigFactory.defaultReference();

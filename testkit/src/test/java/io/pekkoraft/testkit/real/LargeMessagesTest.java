@@ -96,8 +96,8 @@ class LargeMessagesTest {
   }
 
   /**
-   * The last case uses the settings that older versions required, because they did not split large
-   * messages.
+   * The last case uses the settings that a user of an older version needed, because older versions
+   * did not split large messages.
    */
   @ParameterizedTest
   @ValueSource(

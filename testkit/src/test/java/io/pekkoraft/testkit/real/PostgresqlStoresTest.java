@@ -21,7 +21,7 @@ class PostgresqlStoresTest {
 
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
-  void the_whole_system_runs_on_postgresql_by_configuration_only()
+  void the_whole_system_runs_on_postgresql_with_only_configuration_changes()
       throws SQLException, IOException, InterruptedException {
     try (Postgresql server = new Postgresql(temp)) {
       JdbcStores.writeSnapshotStopAndGoOn(

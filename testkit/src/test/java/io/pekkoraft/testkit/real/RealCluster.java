@@ -26,8 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of real members in this JVM. They get their configuration directly, without the formation
- * protocol. Not thread-safe.
+ * A group of real members in this JVM. They are given the list of members directly, without running
+ * the protocol that forms a group. Not thread-safe.
  *
  * <p>Stopping a member terminates its actor system and keeps its data. Use the simulator to test a
  * power loss.
@@ -60,8 +60,8 @@ public final class RealCluster implements AutoCloseable {
   /**
    * Starts {@code size} members, named a, b, c...
    *
-   * @param directory the parent of the members' directories, which may be left from an earlier
-   *     cluster of the same size
+   * @param directory the parent of the members' directories. Those directories may already hold the
+   *     data of an earlier cluster of the same size
    * @param overrides settings that take precedence over {@code reference.conf}
    * @param stateMachine creates a new state machine for each start of a member
    */
@@ -200,7 +200,7 @@ public final class RealCluster implements AutoCloseable {
     return null;
   }
 
-  /** Terminates a member's actor system, and waits for that. */
+  /** Terminates a member's actor system, and waits until it has terminated. */
   public void stop(NodeId id) {
     Place place = place(id);
     ActorSystem<Void> system = place.system;

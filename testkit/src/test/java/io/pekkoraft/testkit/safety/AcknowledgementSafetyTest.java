@@ -16,7 +16,10 @@ class AcknowledgementSafetyTest {
   private final AcknowledgementSafety<String> safety =
       new AcknowledgementSafety<>((member, invariant, what) -> reports.add(what));
 
-  /** Sends one more append than the check can remember. Each has one entry, in term 2. */
+  /**
+   * Reports one more append than {@link AcknowledgementSafety} can remember, so that it forgets the
+   * oldest one. Each append has one entry, in term 2.
+   */
   @BeforeEach
   void offer() {
     for (int index = 0; index <= AcknowledgementSafety.REMEMBERED; index++) {
@@ -40,7 +43,7 @@ class AcknowledgementSafetyTest {
   }
 
   @Test
-  void an_answer_to_an_unsent_append_is_detected_even_if_its_term_has_forgotten_appends() {
+  void a_reply_to_an_unsent_append_is_detected_even_if_appends_of_the_same_term_were_forgotten() {
     safety.requireOffered("b", LEADER, new AppendId(2, 1, 0));
     assertThat(reports).hasSize(1);
   }

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every case in the catalogue is covered by a scenario or a test, or has a reason why it is not.
- * This test also writes an overview to {@code target/scenarios.md}.
+ * The file {@code catalogue.txt} lists cases that should be tested. Each case must be covered by a
+ * scenario or a test, or the catalogue must give a reason why it is not. This test also writes an
+ * overview to {@code target/scenarios.md}.
  */
 class ScenarioCatalogueTest {
   private static final Path CATALOGUE = ScenariosTest.FOLDER.resolve("catalogue.txt");
@@ -55,7 +56,7 @@ class ScenarioCatalogueTest {
     return ScenariosTest.FOLDER.relativize(file).toString().replace(".scenario", "");
   }
 
-  /** Returns the scenario files that cover each id. */
+  /** Returns, for the id of each case, the scenario files that cover it. */
   private static Map<String, List<String>> covering() {
     Map<String, List<String>> files = new TreeMap<>();
     for (Path file : ScenarioTests.files(ScenariosTest.FOLDER)) {
@@ -67,7 +68,7 @@ class ScenarioCatalogueTest {
   }
 
   @Test
-  void every_id_has_a_scenario_or_a_test_or_a_reason_why_not() throws IOException {
+  void every_case_has_a_scenario_or_a_test_or_a_reason_for_having_neither() throws IOException {
     Map<String, Item> items = catalogue();
     Map<String, List<String>> files = covering();
     assertThat(items.keySet()).containsAll(files.keySet());

@@ -160,7 +160,7 @@ class ScenarioTest {
   }
 
   @Test
-  void the_setup_comes_first() {
+  void a_setup_line_after_the_first_step_is_a_syntax_error() {
     assertThatThrownBy(() -> Scenario.parse("a.scenario", "elapse 1s\nnodes 5"))
         .hasMessageContaining("a.scenario:2: expected 'nodes' before the first step");
   }

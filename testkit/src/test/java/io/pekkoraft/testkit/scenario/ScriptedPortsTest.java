@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that members in a scenario have all simulator features, such as sleep and effects. */
+/**
+ * Checks that the members in a scenario support all features of the simulator, such as effects and
+ * letting an idle group sleep.
+ */
 class ScriptedPortsTest {
   private final Stage stage = new Stage(3, Cluster.SETTINGS, 0, "ScriptedPortsTest");
   private final Simulator simulation = stage.simulation();
