@@ -24,8 +24,7 @@ class HistoryTest {
   }
 
   @Test
-  void
-      the_lenient_check_allows_a_late_handler_only_if_its_message_was_dequeued_before_the_successor_began() {
+  void the_lenient_check_allows_a_late_handler_only_if_it_took_its_message_before_the_takeover() {
     move("x", 1);
     history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violationsOnAnyMachine()).isEmpty();

@@ -68,8 +68,7 @@ class TraceTest {
   }
 
   @Test
-  void
-      the_wait_on_healthy_nodes_counts_only_their_requests_to_non_persistent_entities_on_healthy_nodes() {
+  void only_requests_to_non_persistent_entities_between_healthy_nodes_count_as_wait_elsewhere() {
     hear("a", "started 1 plain-1", "started 2 1");
     hear("b", "started 3 plain-2");
     trace.begin();

@@ -44,9 +44,8 @@ class JournalOperationsTest {
   @TempDir Path directory;
 
   @Test
-  void
-      the_health_check_the_metrics_and_the_status_page_cover_the_journal_on_a_member_and_on_a_client()
-          throws Exception {
+  void health_checks_metrics_and_status_pages_cover_the_journal_on_a_member_and_on_a_client()
+      throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = ready(systems.start("a", PATIENT));
       ActorSystem<?> client = ready(systems.start("client", CLIENT));

@@ -223,9 +223,8 @@ class MigrationTest {
   }
 
   @Test
-  void
-      an_import_can_be_completed_after_an_interruption_an_election_a_late_write_and_an_oversized_event()
-          throws Exception {
+  void an_import_can_finish_after_an_interruption_an_election_a_late_write_and_a_large_event()
+      throws Exception {
     source.addEvents(3000, "'Diary|' || (n % 2500)", "n", "'.'");
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       Map<String, ActorSystem<?>> members = new TreeMap<>();
