@@ -187,7 +187,8 @@ class JournalLayoutTest {
       assertThat(allocated - 2L * record.length).as("mutation %d", i).isLessThan(maxExtraBytes);
       if (value != null) {
         accepted++;
-        // A changed record may pass only if its checksum was recomputed, and must then be valid.
+        // The decoder may accept a changed record only if its checksum was recomputed. The decoded
+        // value must then survive a round trip.
         assertThat(resealed || records.stream().anyMatch(known -> Arrays.equals(known, record)))
             .isTrue();
         assertThat(read(serializer.toBinary(value))).isEqualTo(value);

@@ -44,7 +44,8 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void members_may_have_moved_to_other_addresses() throws InterruptedException {
+  void a_journal_is_accepted_after_the_members_have_moved_to_other_addresses()
+      throws InterruptedException {
     founded();
     List<Member> moved =
         FOUNDED.configuration().members().stream()

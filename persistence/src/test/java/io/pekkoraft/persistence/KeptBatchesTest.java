@@ -9,11 +9,14 @@ import io.pekkoraft.log.LogEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests which batches are kept for absent members, and how they are found after a restart. */
+/**
+ * Tests which log batches stay on disk after a snapshot so that absent members can catch up, and
+ * how those batches are found after a restart.
+ */
 class KeptBatchesTest {
   private static final long ANY = Long.MAX_VALUE;
 
-  /** With the overhead, a batch counts as 1,000 bytes. */
+  /** The payload size at which a batch, including its overhead, counts as 1,000 bytes. */
   private static final int PAYLOAD = 856;
 
   private static RetainedBatches batches(int count, int payloadBytes) {

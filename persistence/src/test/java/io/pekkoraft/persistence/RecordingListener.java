@@ -12,8 +12,8 @@ final class RecordingListener implements Journal.Listener {
   private final BlockingQueue<Object> callbacks = new LinkedBlockingQueue<>();
 
   /**
-   * Waits for the next callback, and returns its recovered log, ticket, descriptor, entries or
-   * failure.
+   * Waits for the next callback, and returns its argument: a recovered log, the ticket that
+   * identifies a write, a snapshot descriptor, a list of entries or a failure.
    */
   Object next() throws InterruptedException {
     Object next = callbacks.poll(20, TimeUnit.SECONDS);

@@ -25,13 +25,13 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
 /**
- * Writes a data directory for one member with the production stores. It has ten entries, a snapshot
- * of the first seven, and the file of an older snapshot.
+ * Uses the production stores to write a data directory for one member. The directory holds ten
+ * entries, a snapshot of the first seven, and the file of an older snapshot.
  */
 public final class SampleMember {
   public static final String GROUP = "orders";
 
-  /** The content size of each snapshot, which exceeds two chunks. */
+  /** The size of each snapshot's content. It is large enough to fill more than two chunks. */
   public static final int SNAPSHOT_BYTES = 600_000;
 
   private static final int ENTRIES = 10;
@@ -93,7 +93,8 @@ public final class SampleMember {
       List<SnapshotDescriptor> taken = new ArrayList<>();
       for (long i = 1; i <= ENTRIES; i++) {
         if (i == ENTRIES) {
-          // Compact before the last write, whose completion then implies that the deletion is done.
+          // Compact before the last write. When that write completes, the compaction has finished
+          // deleting the old batches.
           journal.compact(taken.get(taken.size() - 1));
           told(node, SnapshotDescriptor.class);
         }

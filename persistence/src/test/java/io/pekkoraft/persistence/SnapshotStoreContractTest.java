@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Tests the snapshot store against Pekko's snapshot protocol, and against the additional needs of a
- * Raft log. It replaces Pekko's TCK, which requires another test engine.
+ * Tests that the snapshot store follows Pekko's snapshot protocol and meets the additional needs of
+ * a Raft log. This class replaces Pekko's TCK, which requires another test engine.
  */
 @Tag("slow")
 class SnapshotStoreContractTest extends PluginContract {

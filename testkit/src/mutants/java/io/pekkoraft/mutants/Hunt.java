@@ -18,7 +18,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the trials of mutants. A run that fails with a mutant must pass without the mutant. */
+/**
+ * Runs each {@link Mutant} against the tests that should find it (its {@link Trial}). A run that
+ * fails with a mutant must pass without the mutant.
+ */
 final class Hunt {
   private final MutantCompiler compiler =
       new MutantCompiler(System.getProperty("java.class.path", ""));
@@ -27,6 +30,8 @@ final class Hunt {
   private final Set<String> passedUnchanged = new HashSet<>();
 
   /**
+   * Describes how a mutant was caught.
+   *
    * @param seed the seed that found the mutant
    * @param tried how many seeds were tried, this one included
    * @param by the violated invariant, the exception, or the test that failed
@@ -118,7 +123,10 @@ final class Hunt {
     return null;
   }
 
-  /** Runs the mutant's tests. The position of the failing test is reported as the seed. */
+  /**
+   * Runs the mutant's tests. These have no seed, so the result holds the position of the failing
+   * test in their list instead.
+   */
   private @Nullable Catch byTests(Mutant mutant) throws IOException {
     ClassLoader changed = loader(mutant);
     int tried = 0;
@@ -133,8 +141,8 @@ final class Hunt {
   }
 
   /**
-   * Checks that a run passes without the mutant. These runs share their classes, so only one
-   * executes at a time. A run that has passed is not repeated.
+   * Checks that a run passes without the mutant. All runs without a mutant share one class loader,
+   * so only one executes at a time. A run that has passed is not repeated.
    *
    * @param failure runs the unchanged code, and returns null if that passes
    */

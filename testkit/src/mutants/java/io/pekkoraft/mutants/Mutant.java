@@ -22,11 +22,12 @@ import java.util.stream.Stream;
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
  * @param origin where such a bug is described or was seen
- * @param violates the exact titles of invariants, separated by commas. If there are any, no other
- *     failure counts. A line {@code breaks:} is only a note for the reader
+ * @param violates the exact titles of the invariants that the bug violates, separated by commas in
+ *     the file. If there are any, only a violation of one of them counts as finding the bug. The
+ *     file's {@code breaks:} line has no such effect, and is only a note for the reader
  * @param trial the kind of run that must find the bug
  * @param features for {@link Trial#PRODUCT}: the features, faults and operations of its runs
- * @param tests the searches that must find the bug, each as {@code package.Class#method}
+ * @param tests the tests that must find the bug, each as {@code package.Class#method}
  * @param edits the hunks for each file, keyed by its path relative to {@code src/main/java}
  */
 record Mutant(

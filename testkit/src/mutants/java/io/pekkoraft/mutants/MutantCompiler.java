@@ -21,7 +21,10 @@ import javax.tools.ToolProvider;
 final class MutantCompiler {
   private final String classPath;
 
-  /** Reused, because a new file manager reads the whole class path again. Not thread-safe. */
+  /**
+   * All compilations share this file manager, because a new one reads the whole class path again.
+   * Not thread-safe.
+   */
   private final JavaFileManager files;
 
   MutantCompiler(String classPath) {

@@ -26,7 +26,7 @@ final class MutantLoader extends ClassLoader {
   }
 
   /**
-   * @param changed classes by name, in place of those on the class path
+   * @param changed the patched classes by name, which replace those on the class path
    * @param extraDirectories directories of classes that may be missing on the class path
    */
   MutantLoader(Map<String, byte[]> changed, List<Path> extraDirectories) {
@@ -36,7 +36,7 @@ final class MutantLoader extends ClassLoader {
   }
 
   /** Instantiates the mutant's trial from this loader's classes. */
-  @SuppressWarnings("unchecked") // every trial is such a function, see Trial
+  @SuppressWarnings("unchecked") // Trial requires its classes to have this type
   LongFunction<@Nullable String> newTrial(Mutant mutant) {
     try {
       Class<?> type = loadClass(mutant.trial().className());

@@ -19,12 +19,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The random tests and searches find every mutant of this module. The options are:
+ * Checks that every {@link Mutant} of this module is found, either by a seeded random test or by
+ * the tests that the mutant names (its searches). The options are:
  *
  * <ul>
  *   <li>{@code -Draft.mutants.record=true}: refreshes the {@link SeedCache}
  *   <li>{@code -Draft.mutants.only=M06,P1}: only the mutants whose ids begin with one of these
- *   <li>{@code -Draft.mutants.seeds=N}: the last seed of a search, in place of the trial's limit
+ *   <li>{@code -Draft.mutants.seeds=N}: the last seed to try, in place of {@link Trial#lastSeed}
  *   <li>{@code -Draft.mutants=afresh}: ignores the cache, and checks how soon mutants are found
  *   <li>{@code -Draft.threads=N}: how many mutants run at a time
  * </ul>
@@ -39,7 +40,10 @@ class MutantsTest {
   private final Hunt hunt = new Hunt();
   private final SeedCache cache = SeedCache.open("recorded.tsv");
 
-  /** A selection may leave this module without mutants, but must not be misspelled. */
+  /**
+   * Detects a misspelled {@code raft.mutants.only}. Each prefix must match a mutant in some module,
+   * which need not be this one.
+   */
   @BeforeAll
   static void some_module_has_the_selected_mutants() throws IOException {
     List<String> ids = new ArrayList<>();
@@ -47,7 +51,9 @@ class MutantsTest {
       Mutant.readAll(directory).forEach(mutant -> ids.add(mutant.id()));
     }
     assertThat(ONLY)
-        .allMatch(prefix -> ids.stream().anyMatch(id -> id.startsWith(prefix)), "begins an id");
+        .allMatch(
+            prefix -> ids.stream().anyMatch(id -> id.startsWith(prefix)),
+            "is a prefix of some mutant's id");
   }
 
   private static Stream<Mutant> selected() throws IOException {
@@ -70,7 +76,8 @@ class MutantsTest {
 
   @Test
   @DisabledIfSystemProperty(named = "raft.mutants", matches = "afresh")
-  void every_mutant_of_a_random_test_is_found_by_its_recorded_seed_or_another() throws Exception {
+  void every_mutant_that_names_a_random_test_is_found_by_its_recorded_seed_or_another_seed()
+      throws Exception {
     cache.retain(Mutant.all().stream().map(Mutant::id).toList());
     hunt.catchAll(withSeeds(), this::candidates, this::record);
   }

@@ -11,8 +11,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The seed that last found each mutant. A missing or outdated entry only makes the search longer.
- * Each line of the file has a name, a tab and a seed. Thread-safe.
+ * Remembers the seed that last found each mutant. A missing or outdated entry only makes the search
+ * longer. Each line of the file has a name, a tab and a seed. Thread-safe.
  */
 public final class SeedCache {
   private final Path file;
@@ -34,8 +34,9 @@ public final class SeedCache {
   }
 
   /**
-   * Reads a file beside the module's mutants. It is written only with {@code
-   * -Draft.mutants.record=true}. Test classes run in several JVMs, so each needs its own file.
+   * Reads a cache file in the directory of the module's mutants. The file is written only with
+   * {@code -Draft.mutants.record=true}. Test classes run in several JVMs, so each needs its own
+   * file.
    */
   public static SeedCache open(String fileName) {
     try {
@@ -68,7 +69,7 @@ public final class SeedCache {
     }
   }
 
-  /** Forgets the seeds of all other mutants. */
+  /** Keeps only the seeds of the given mutants. */
   synchronized void retain(List<String> mutants) {
     seeds.keySet().retainAll(mutants);
   }

@@ -21,7 +21,10 @@ enum Trial {
   /** Node leases and expulsions on a simulated group. */
   DOWNING("io.pekkoraft.testkit.DowningTrial"),
 
-  /** Whole actor systems on virtual time, under faults, down to the bytes on their disks. */
+  /**
+   * Whole actor systems on virtual time, under faults. The simulation includes the bytes on their
+   * disks.
+   */
   FULLSTACK("io.pekkoraft.testkit.fullstack.FullStackTrial"),
 
   /** Like {@link #FULLSTACK}, but also shrinks a failing run. */
@@ -36,7 +39,10 @@ enum Trial {
   /** The write-ahead log, and a power loss at every call to its disk. */
   CRASH("io.pekkoraft.persistence.wal.store.CrashPointTrial"),
 
-  /** A search or a random test that chooses its own cases, and that the mutant names. */
+  /**
+   * The test methods that the mutant names. They take no seed, and choose their own cases
+   * systematically or at random.
+   */
   TESTS("");
 
   private final String className;
@@ -52,7 +58,10 @@ enum Trial {
         .orElseThrow(() -> new IllegalArgumentException("no trial " + name));
   }
 
-  /** Returns the last seed to try: several times as many as the hardest mutant usually needs. */
+  /**
+   * Returns the last seed to try. It allows several times as many seeds as it usually takes to find
+   * the hardest mutant.
+   */
   int lastSeed() {
     return switch (this) {
       case CRASH -> 20;

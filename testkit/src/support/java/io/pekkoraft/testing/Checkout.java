@@ -3,14 +3,14 @@ package io.pekkoraft.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds the project's files from a module at any depth. */
+/** Finds the project's files, however deeply the running module is nested in the checkout. */
 public final class Checkout {
   /** The absolute path of the directory that holds the root POM. */
   public static final Path ROOT = find();
 
   private Checkout() {}
 
-  /** The file or directory with this path from {@link #ROOT}. */
+  /** Resolves a path against {@link #ROOT}. */
   public static Path file(String path) {
     return ROOT.resolve(path);
   }

@@ -3,7 +3,7 @@ package io.pekkoraft.testing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** A process that is stopped by SIGSTOP until this is closed. */
+/** Keeps a process stopped by SIGSTOP until this object is closed. */
 public final class Frozen implements AutoCloseable {
   // The shell resumes the process when the shell's input closes, even if this JVM is killed.
   private static final String SCRIPT =

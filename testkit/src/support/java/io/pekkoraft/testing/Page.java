@@ -38,7 +38,7 @@ public record Page(String name, String text) {
   }
 
   /**
-   * Returns the contents of the fenced code blocks in a language.
+   * Returns the contents of the fenced code blocks that are marked with the given language.
    *
    * @param language the word after the opening fence; may be empty
    */

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * A PostgreSQL server on loopback, which trusts the user {@code raft} and has the database {@code
- * postgres}. It needs Debian's package {@code postgresql}. Root runs it as the user {@code
- * postgres}.
+ * postgres}. It needs Debian's package {@code postgresql}. If the tests run as root, the server
+ * runs as the user {@code postgres}.
  */
 public final class Postgresql implements AutoCloseable {
   private static final Path PACKAGES = Path.of("/usr/lib/postgresql");
@@ -36,9 +36,11 @@ public final class Postgresql implements AutoCloseable {
   }
 
   /**
-   * Starts the server in a network namespace, and lets it trust the address's subnet.
+   * Starts the server in a network namespace, and lets it trust all clients in the subnet of {@code
+   * host}.
    *
-   * @param wrapper the prefix that runs a command there, such as {@code ip netns exec NAME}
+   * @param wrapper the prefix that runs a command in that namespace, such as {@code ip netns exec
+   *     NAME}
    */
   public Postgresql(Path temporary, List<String> wrapper, String host) throws IOException {
     this.wrapper = wrapper;
@@ -72,7 +74,10 @@ public final class Postgresql implements AutoCloseable {
     return serversIn(data.resolve(".."));
   }
 
-  /** Ends the servers that were started in a directory. They would outlive this process. */
+  /**
+   * Ends the servers that were started in a directory, because they would otherwise outlive this
+   * process.
+   */
   public static void abortIn(Path temporary) {
     for (ProcessHandle server : serversIn(temporary)) {
       Program.of("sh", "-c", "kill -QUIT " + server.pid()).run();

@@ -8,8 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Tracks the current process of each node of a test, in the order of the ids. A process that exits
- * stays current until it is replaced or removed. Any thread may use the set.
+ * Tracks the current process of each node in a test. The processes are listed in the order of their
+ * node ids. A process that exits stays current until it is replaced or removed. Any thread may use
+ * the set.
  */
 public class ProcessSet<K extends Comparable<K>, P> {
   private final Map<K, P> current = new ConcurrentSkipListMap<>();
@@ -64,7 +65,9 @@ public class ProcessSet<K extends Comparable<K>, P> {
     end.accept(remove(id));
   }
 
-  /** Kills all processes that were ever added, and waits for their exits. Removes none. */
+  /**
+   * Kills all processes that were ever added, and waits for their exits. They all stay in the set.
+   */
   public void endAll() {
     started.forEach(end);
   }

@@ -36,7 +36,10 @@ public final class Program {
 
   private Program() {}
 
-  /** Any program. The words are converted with {@code toString}, as in {@link #with}. */
+  /**
+   * Describes any program. The words of the command are converted with {@code toString}, as in
+   * {@link #with}.
+   */
   public static Program of(Object... command) {
     return new Program().with(command);
   }
@@ -50,7 +53,7 @@ public final class Program {
     return of(Path.of(System.getProperty("java.home"), "bin", name));
   }
 
-  /** A JVM with this JVM's class path. Add the arguments of {@code main} by {@link #with}. */
+  /** A JVM with this JVM's class path. Use {@link #with} to add the arguments of {@code main}. */
   public static Program java(Class<?> main, String... options) {
     return java(CLASS_PATH, main.getName(), List.of(options));
   }
@@ -104,13 +107,16 @@ public final class Program {
     return this;
   }
 
-  /** Appends standard error to a file, so that it is no part of the output. */
+  /** Appends standard error to a file, so that it is not part of the output. */
   public Program errorsTo(Path file) {
     builder.redirectErrorStream(false).redirectError(Redirect.appendTo(file.toFile()));
     return this;
   }
 
-  /** Hands each line of the output to the listener, in order and on one thread, and keeps none. */
+  /**
+   * Hands each line of the output to the listener, in order and on one thread. The lines are not
+   * kept in memory.
+   */
   public Program onLine(Consumer<String> listener) {
     this.listener = listener;
     return this;

@@ -134,8 +134,8 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /**
-   * Waits for the first line in memory that this method has not yet returned. The result is empty
-   * at the end of the output.
+   * Waits for the next line of the output, and returns it. The result is empty at the end of the
+   * output. This method sees only output that is kept in memory.
    */
   public Optional<String> nextLine() {
     long end = System.nanoTime() + Waiting.PATIENCE.toNanos();
@@ -192,7 +192,7 @@ public final class RunningProgram implements AutoCloseable {
     return true;
   }
 
-  /** Sends SIGTERM and returns at once. Its input and output stay open. */
+  /** Sends SIGTERM and returns at once. The input and output of the process stay open. */
   public void terminate() {
     process.toHandle().destroy();
   }
@@ -202,7 +202,7 @@ public final class RunningProgram implements AutoCloseable {
     process.toHandle().destroyForcibly();
   }
 
-  /** Suspends the process with SIGSTOP until the result is closed. */
+  /** Suspends the process with SIGSTOP until the returned object is closed. */
   public Frozen freeze() {
     return Frozen.of(pid());
   }

@@ -19,23 +19,33 @@ public final class Waiting {
 
   private Waiting() {}
 
-  /** Awaitility with this project's defaults; {@code what} names the condition in a failure. */
+  /**
+   * Returns an Awaitility wait with this project's defaults. {@code what} names the condition in
+   * the failure message.
+   */
   public static ConditionFactory await(String what) {
     return Awaitility.await(what)
         .pollInSameThread()
-        // Tests kill threads on purpose, and some install a handler of their own.
+        // Tests kill threads on purpose, and some install their own handler for uncaught
+        // exceptions.
         .dontCatchUncaughtExceptions()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(20))
         .atMost(PATIENCE);
   }
 
-  /** Waits for the condition, and adds the evidence, such as a log, to a failure. */
+  /**
+   * Waits for the condition. On a timeout, the failure message includes the evidence, such as a
+   * log.
+   */
   public static void until(String what, Callable<Boolean> condition, Supplier<?> evidence) {
     until(await(what), condition, evidence);
   }
 
-  /** The same for a wait with other settings, such as {@code await(what).atMost(time)}. */
+  /**
+   * Waits for the condition with the given settings, such as {@code await(what).atMost(time)}. On a
+   * timeout, the failure message includes the evidence.
+   */
   public static void until(
       ConditionFactory wait, Callable<Boolean> condition, Supplier<?> evidence) {
     try {
@@ -50,7 +60,7 @@ public final class Waiting {
     return within(await("a condition").atMost(patience), condition);
   }
 
-  /** The same for a wait with other settings. */
+  /** Waits for a condition with the given settings, and returns false on timeout. */
   public static boolean within(ConditionFactory wait, Callable<Boolean> condition) {
     try {
       wait.until(condition);
@@ -69,7 +79,7 @@ public final class Waiting {
     }
   }
 
-  /** Lets time pass as {@link #letPass} does, until {@link System#nanoTime} has this value. */
+  /** Sleeps as {@link #letPass} does, until {@link System#nanoTime} reaches this value. */
   public static void letPassUntil(long nanoTime) {
     long left = nanoTime - System.nanoTime();
     while (left > 0 && !Thread.currentThread().isInterrupted()) {

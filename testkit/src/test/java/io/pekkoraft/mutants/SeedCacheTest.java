@@ -25,7 +25,7 @@ class SeedCacheTest {
   }
 
   @Test
-  void a_refresh_keeps_the_other_seeds_unless_their_mutants_are_gone() throws IOException {
+  void recording_a_seed_keeps_the_other_seeds_unless_their_mutants_are_gone() throws IOException {
     Files.writeString(file, "A\t2\nB\t3\nC\t4\n");
     SeedCache cache = new SeedCache(file, true);
     cache.retain(List.of("A", "B"));
@@ -34,13 +34,13 @@ class SeedCacheTest {
   }
 
   @Test
-  void a_run_without_a_refresh_writes_nothing() throws IOException {
+  void a_read_only_cache_writes_no_file() throws IOException {
     new SeedCache(file, false).record("A", 7);
     assertThat(file).doesNotExist();
   }
 
   @Test
-  void a_malformed_line_is_named() throws IOException {
+  void the_error_for_a_malformed_line_quotes_that_line() throws IOException {
     Files.writeString(file, "A 2\n");
     assertThatIOException()
         .isThrownBy(() -> new SeedCache(file, false))

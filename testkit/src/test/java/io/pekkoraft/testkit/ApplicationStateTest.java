@@ -74,7 +74,7 @@ class ApplicationStateTest {
                 () -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader),
                 Duration.ofSeconds(8)))
         .isTrue();
-    simulation.elapse(Duration.ofMillis(200)); // until all know the leader
+    simulation.elapse(Duration.ofMillis(200)); // until all members know the leader
     for (int i = 0; i < commands; i++) {
       byte[] command = "pay".getBytes(StandardCharsets.UTF_8);
       simulation

@@ -144,7 +144,7 @@ class AutopilotTest {
   }
 
   @Test
-  void a_leader_that_is_cut_off_or_new_replaces_nobody() {
+  void a_leader_replaces_no_member_while_it_is_cut_off_or_has_just_been_elected() {
     Cluster cluster = cluster(replacing());
     awaitStandby(cluster);
     Configuration before = cluster.configuration();
@@ -222,7 +222,7 @@ class AutopilotTest {
   }
 
   @Test
-  void a_newcomer_votes_once_it_has_been_steady() {
+  void a_newcomer_becomes_a_voter_only_after_it_has_stayed_healthy_for_the_configured_time() {
     Cluster cluster =
         cluster(
             new AutopilotSettings(
@@ -240,7 +240,7 @@ class AutopilotTest {
   }
 
   @Test
-  void the_group_recovers_from_random_faults_with_three_voters() {
+  void after_random_faults_the_group_recovers_and_has_three_voters() {
     AutopilotSettings all =
         new AutopilotSettings(
             Duration.ofSeconds(10),
@@ -270,7 +270,7 @@ class AutopilotTest {
   }
 
   @Test
-  void a_preferred_member_leads_once_it_is_steady_and_another_leads_until_then() {
+  void a_preferred_member_takes_over_the_leadership_only_after_it_has_stayed_healthy_for_a_while() {
     Cluster cluster = cluster(preferring("b"));
     cluster.awaitLeader();
     cluster.elapse(2 * STEADY_MILLIS);

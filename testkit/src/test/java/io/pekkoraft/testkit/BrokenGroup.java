@@ -144,7 +144,10 @@ final class BrokenGroup {
     record(node, new RaftEvent.EntriesAppended(List.of(entry)));
   }
 
-  /** Truncates by reflection, because the state refuses to truncate committed entries. */
+  /**
+   * Truncates a member's log by reflection, because its state refuses to truncate committed
+   * entries.
+   */
   void truncate(SimulatedMember node, long from) {
     try {
       Method truncate = RaftLog.class.getDeclaredMethod("truncateFrom", long.class);
@@ -155,7 +158,7 @@ final class BrokenGroup {
     }
   }
 
-  /** Runs the checks that follow each event of a member. */
+  /** Checks the invariants, as the simulator does after each event that a member handles. */
   void settle(SimulatedMember node) {
     invariants.afterEvent(node, "broken");
   }

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Test cases for {@link InvariantsTest}. Each violates one invariant on clients, state machines or
- * liveness, and is keyed by that invariant's name.
+ * Test cases for {@link InvariantsTest}. Each case violates one invariant about clients, state
+ * machines or liveness. Its key in the map is the title of that invariant.
  */
 final class ClientBreaks {
   private ClientBreaks() {}
@@ -153,7 +153,10 @@ final class ClientBreaks {
                             g.envelope(g.leader, g.follower, new Heartbeat(g.term, 0, 0, 0)))));
   }
 
-  /** An entry of a session, appended at this log time. */
+  /**
+   * Returns a session entry that carries this log time, which is the time that the leader writes
+   * into its entries.
+   */
   private static LogEntry ofSession(long index, long logTimeNanos) {
     byte[] payload = SessionEntry.toPayload(new SessionRequest.Tick().toBytes(), logTimeNanos);
     return LogEntry.following(1, index, 1, LogEntry.Kind.SESSION, payload);
@@ -311,7 +314,7 @@ final class ClientBreaks {
           g.elapse(3_000); // the follower times out and starts a pre-vote
           g.simulation.network().healAll();
           Operation lost = g.simulation.operations().propose(g.other, 16, Duration.ofHours(1));
-          g.invariants.clients().proposed(lost); // counted twice, and answered once
+          g.invariants.clients().proposed(lost); // counts the operation a second time
           recover(g);
         });
     breaks.put(
@@ -330,7 +333,7 @@ final class ClientBreaks {
         "L8 a member whose state machine hangs answers",
         g -> {
           g.cut(g.follower);
-          g.elapse(3_000); // until its last answer is old
+          g.elapse(3_000); // until the follower's last reply is too old
           new HungMember(g.simulation, 1).requireAnswers(g.follower);
         });
     breaks.put(

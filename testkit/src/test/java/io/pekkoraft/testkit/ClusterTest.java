@@ -81,7 +81,7 @@ class ClusterTest {
   }
 
   @Test
-  void releasing_from_an_empty_hold_fails_and_lists_the_held_messages() {
+  void releasing_a_kind_of_message_that_is_not_held_fails_and_lists_the_held_messages() {
     String leader = cluster.awaitLeader();
     Hold<VoteReply> votes = cluster.hold(VoteReply.class);
     assertThatThrownBy(votes::release)
@@ -101,7 +101,7 @@ class ClusterTest {
   }
 
   @Test
-  void dropped_votes_elect_nobody_until_healed() {
+  void no_leader_is_elected_while_votes_are_dropped() {
     cluster.drop(VoteReply.class);
     cluster.elapse(Duration.ofSeconds(20));
     assertThat(cluster.leader()).isNull();
@@ -162,7 +162,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_leader_whose_disk_is_held_still_commits_with_the_others() {
+  void a_leader_whose_disk_writes_hang_can_commit_on_the_disks_of_its_followers() {
     String leader = cluster.awaitLeader();
     cluster.holdWrites(leader);
     assertThat(call(leader)).isEqualTo(1);
@@ -316,7 +316,10 @@ class ClusterTest {
         .hasMessage("there is no member x, but [a, b, c]");
   }
 
-  /** At the crash, the queued heartbeats would take another 2.5 s to send. */
+  /**
+   * If the queued heartbeats survived the crash, they would keep arriving for another 2.5 s, and
+   * would delay the election.
+   */
   @Test
   void messages_queued_on_a_slow_link_are_lost_when_the_sender_crashes() {
     String leader = cluster.awaitLeader();
@@ -358,7 +361,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_request_to_resign_can_be_injected_in_its_wire_form() {
+  void a_request_to_resign_can_be_injected_as_the_read_index_reply_that_encodes_it() {
     Cluster group = Cluster.of(3);
     group.drop(PeerMessage.AppendReply.class); // so that the leader gets no lease
     group.drop(PeerMessage.HeartbeatReply.class);
@@ -374,7 +377,7 @@ class ClusterTest {
   }
 
   @Test
-  void sent_messages_are_recorded_whatever_the_wire_is() {
+  void sent_messages_are_recorded_even_if_the_test_replaces_their_encoding() {
     Cluster wired = Cluster.of(3);
     wired.simulation().network().setWire(envelope -> envelope);
     assertThat(wired.sent(wired.awaitLeader(), VoteRequest.class)).isNotEmpty();
@@ -401,7 +404,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_long_story_keeps_the_hold_and_omits_requests() {
+  void the_summary_of_a_long_run_keeps_the_injected_fault_and_omits_older_requests() {
     Cluster busy = Cluster.of(3);
     busy.every(Duration.ofMillis(10), () -> busy.propose("a"));
     busy.elapse(3_000);

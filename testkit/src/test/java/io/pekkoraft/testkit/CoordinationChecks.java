@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of singletons and leases against the simulator's global time (I30).
- * Handlers of two instances never overlap while clocks stay within the drift bound. Fencing tokens
- * are unique even beyond that bound.
+ * Checks the guarantees of singletons and leases (invariant I30) against the simulator's global
+ * time. Two instances of a singleton never handle messages at the same time while clocks stay
+ * within the drift bound. Fencing tokens are unique even beyond that bound.
  */
 final class CoordinationChecks {
 
-  /** A message being handled. */
+  /** The handling of one message by an instance of a singleton. */
   record Handler(String name, long token, SimulatedSession session, long beganNanos) {}
 
   static final class Counts {

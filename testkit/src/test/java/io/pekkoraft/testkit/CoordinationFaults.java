@@ -21,11 +21,14 @@ class CoordinationFaults {
     return correct;
   }
 
-  /** Called before the coordinator uses the result of {@link #leadership}. */
+  /**
+   * Lets a subclass update {@code told}, the earlier result of {@link #leadership}, before the
+   * coordinator uses it.
+   */
   void look(Leadership correct, Leadership told) {}
 
   /**
-   * Returns the reply that the coordinator sends to a ping.
+   * Returns the reply that the coordinator sends to a ping, with which a session renews its lease.
    *
    * @param correct the correct reply, or null if there is none
    * @param before this coordinator's previous reply to the session
@@ -49,7 +52,9 @@ class CoordinationFaults {
     return correct;
   }
 
-  /** Returns whether sessions begin handlers without a valid lease. */
+  /**
+   * Returns whether singletons begin to handle a message even if their session has no valid lease.
+   */
   boolean ignoresLease() {
     return false;
   }

@@ -66,7 +66,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void an_instance_that_does_not_ask_whether_it_holds_its_lease() {
+  void an_instance_that_does_not_check_its_lease_is_detected() {
     assertFound(
         "the gate is open always",
         () ->
@@ -79,7 +79,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_lease_that_begins_when_the_answer_is_received() {
+  void a_lease_that_is_counted_from_the_arrival_of_the_reply_is_detected() {
     assertFound(
         "the lease is counted from receipt",
         () ->
@@ -92,7 +92,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_lease_that_ignores_the_age_of_the_leaders_last_quorum_contact() {
+  void a_lease_that_ignores_how_long_ago_the_leader_reached_a_majority_is_detected() {
     assertFound(
         "the age of the proof is left out",
         () ->
@@ -105,7 +105,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_session_that_accepts_a_stale_pong() {
+  void a_session_that_accepts_a_stale_pong_is_detected() {
     assertFound(
         "an old pong is accepted",
         () ->
@@ -121,7 +121,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_leader_that_revokes_a_lease_too_early() {
+  void a_leader_that_revokes_a_lease_too_early_is_detected() {
     assertFound(
         "half an election timeout is waited",
         () ->
@@ -139,7 +139,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_leader_that_leaves_handlers_no_time_to_end() {
+  void a_leader_that_gives_running_handlers_no_time_to_finish_is_detected() {
     assertFound(
         "no handler grace",
         CoordinationScenarioTest::holderIsCutOff,
@@ -158,7 +158,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_new_leader_that_does_not_wait_for_old_leases_after_a_transfer() {
+  void a_new_leader_that_does_not_wait_for_old_leases_after_a_transfer_is_detected() {
     assertFound(
         "leases outlive a transfer",
         () ->
@@ -185,7 +185,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_revocation_that_is_not_restricted_to_its_leaders_term() {
+  void a_revocation_that_is_not_restricted_to_its_leaders_term_is_detected() {
     assertFound(
         "commands are proposed in any term",
         CoordinationScenarioTest::decisionOutlivesItsLeader,
@@ -199,7 +199,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_leader_that_renews_a_lease_while_revoking_it() {
+  void a_leader_that_renews_a_lease_while_revoking_it_is_detected() {
     assertFound(
         "nobody is withheld",
         () ->

@@ -74,7 +74,7 @@ class CoordinationScenarioTest {
   }
 
   @Test
-  void a_holder_that_is_cut_off_ends_before_its_successor_begins() {
+  void an_instance_that_is_cut_off_stops_before_its_successor_starts() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       CoordinationSimulation world = holderIsCutOff(seed, new CoordinationFaults());
       assertThat(world.checks().counts().instances).isGreaterThanOrEqualTo(2);
@@ -140,8 +140,8 @@ class CoordinationScenarioTest {
   }
 
   /**
-   * Returns the time from the holder's crash to the successor's first message, or -1 if the holder
-   * does not have the requested role.
+   * Returns the time from the holder's crash to the successor's first message, or -1 if {@code
+   * leads} does not match whether the holder is the leader.
    */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);
@@ -170,7 +170,7 @@ class CoordinationScenarioTest {
     millis.sort(null);
     System.out.printf(
         "the instance's machine crashes, %s: back after %d ms (median), %d ms (longest of %d)%n",
-        leads ? "which leads too" : "another leads",
+        leads ? "which leads the group as well" : "and it is not the leader",
         millis.get(millis.size() / 2),
         millis.get(millis.size() - 1),
         millis.size());

@@ -112,7 +112,10 @@ final class CoordinationSimulation {
     machine.later(simulation.random().nextLong(1_000_000), session::tick);
   }
 
-  /** Delays the next command on its way from a coordinator to that coordinator's member. */
+  /**
+   * Delays the next command that a coordinator, which grants and revokes the leases, proposes to
+   * its own member.
+   */
   void delayNextProposal(long nanos) {
     nextProposalDelayNanos = nanos;
   }
@@ -188,7 +191,10 @@ final class CoordinationSimulation {
     return machine;
   }
 
-  /** Returns whether sessions release grants at random, and members are sometimes busy. */
+  /**
+   * Returns whether the simulation is restless: sessions then release their grants at random, and
+   * members are sometimes busy.
+   */
   boolean isRestless() {
     return restless;
   }
@@ -198,8 +204,9 @@ final class CoordinationSimulation {
   }
 
   /**
-   * Returns the longest run time of a handler. It is shorter than the handler grace period, even
-   * when measured by a clock with the maximum drift.
+   * Returns the longest run time of a handler. It is shorter than the grace period in which a
+   * handler may finish after its lease has ended, even when measured by a clock with the maximum
+   * drift.
    */
   long longestHandlerNanos() {
     return 80_000_000;

@@ -258,7 +258,10 @@ final class CoordinationSwarm {
     }
   }
 
-  /** Restarts all machines, to replace the sessions that were leaving, and heals the network. */
+  /**
+   * Restarts all machines and heals the network. The restart replaces the sessions that a fault has
+   * told to leave.
+   */
   private void calmClients() {
     for (ClientMachine client : world.clients()) {
       client.resume();

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Random runs of singletons and leases under faults, with clocks that drift. {@code
- * -Draft.coordination.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
+ * -Draft.coordination.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} sets the
+ * first seed.
  */
 @Tag("sweep")
 class CoordinationSwarmTest {
@@ -37,7 +38,10 @@ class CoordinationSwarmTest {
     assertThat(counts.frozen).isPositive();
   }
 
-  /** Leases are unsafe with such clocks, so this also shows that the checks detect overlaps. */
+  /**
+   * Leases are unsafe when clocks drift beyond the bound, so this test also shows that the checks
+   * detect overlaps.
+   */
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void beyond_the_drift_bound_fencing_tokens_reject_stale_holders() throws InterruptedException {

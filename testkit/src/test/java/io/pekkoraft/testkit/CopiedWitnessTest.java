@@ -9,8 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A second process runs on a copy of a witness's data, and only a follower can reach it. This copy
- * is hard to detect, because it receives no heartbeats to answer and never requests votes.
+ * A second process runs on a copy of a witness's data. Only a follower can reach that process, and
+ * the leader cannot. This copy is hard to detect, because it receives no heartbeats to answer and
+ * never requests votes.
  */
 class CopiedWitnessTest {
   private final Cluster cluster = Cluster.withWitnesses(3, 1);

@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Counts the flushes and round trips that lie in a row for one request. Nothing else takes virtual
- * time, so the latency shows both numbers, and also any wait for a timer.
+ * Counts the flushes and round trips that one request has to wait for, one after the other. Nothing
+ * else takes virtual time, so both counts can be read from the latency. A wait for a timer would
+ * show in the latency too.
  */
 class CriticalPathTest {
   private static final long FLUSH_NANOS = 1_000_000;
@@ -27,7 +28,9 @@ class CriticalPathTest {
     WRITE,
     READ,
     LEASE_READ,
-    /** A linearizable read while the leader has flushed a follower's write, and nobody else has. */
+    /**
+     * A linearizable read while a write that a follower has forwarded is only on the leader's disk.
+     */
     READ_BESIDE_WRITE
   }
 
@@ -49,7 +52,7 @@ class CriticalPathTest {
     "PARTITION,   3, READ_BESIDE_WRITE, leader,   0, 1",
     "PARTITION,   3, READ_BESIDE_WRITE, follower, 0, 2"
   })
-  void a_request_takes_these_flushes_and_round_trips(
+  void a_request_takes_exactly_the_listed_number_of_flushes_and_round_trips(
       GroupPolicy policy, int voters, Request request, String at, int flushes, int roundTrips) {
     Cluster cluster = start(policy, voters);
     String leader = cluster.awaitLeader();

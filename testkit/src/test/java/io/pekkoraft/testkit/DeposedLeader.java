@@ -10,7 +10,8 @@ import java.util.SplittableRandom;
 /**
  * A scenario that random faults rarely produce. An isolated leader appends many small commands,
  * while the other members commit a few large ones and compact their logs. The old leader then
- * receives a snapshot whose last index lies within its uncommitted entries, but has another term.
+ * receives a snapshot that ends at the index of one of the old leader's uncommitted entries, but in
+ * another term.
  */
 final class DeposedLeader {
   private static final long SALT = 0x2BL << 40;

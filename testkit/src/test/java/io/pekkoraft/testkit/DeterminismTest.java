@@ -94,7 +94,7 @@ class DeterminismTest {
   }
 
   @Test
-  void a_static_that_instances_share_is_found() {
+  void a_static_field_that_instances_share_is_found() {
     assertDetects(
         SharedTotal::new, "at command 1 of 60", "the result of a second instance", "\"2\"");
   }
@@ -237,7 +237,7 @@ class DeterminismTest {
   }
 
   @Test
-  void a_command_that_is_changed_is_found() {
+  void a_state_machine_that_changes_its_command_is_found() {
     assertDetects(
         () ->
             new Words() {
@@ -280,7 +280,10 @@ class DeterminismTest {
     }
   }
 
-  /** A state machine that throws at the second command, in the method that a test chooses. */
+  /**
+   * A state machine that throws once it has applied two commands. Each test chooses the method that
+   * throws.
+   */
   private static class Throwing extends Words {
     void afterTwo() {
       if (counts.size() == 2) {

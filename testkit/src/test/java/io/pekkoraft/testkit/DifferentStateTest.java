@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members detect diverged states by their hashes, even if all results are equal. */
+/**
+ * Members detect that their states have diverged by comparing hashes of the states, even if all
+ * commands have equal results.
+ */
 class DifferentStateTest {
 
   private record Machine(long hashOfState) implements StateMachine {
@@ -56,11 +59,15 @@ class DifferentStateTest {
     assertThat(cluster.status(leader).reason()).isEmpty();
   }
 
-  /** The verdict needs two followers that report the same applied index. */
+  /**
+   * The leader can tell that a majority contradicts it only if both followers report the same
+   * applied index.
+   */
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"APPLICATION", "PARTITION"})
-  void a_leader_that_differs_hands_over_while_a_follower_keeps_writing(GroupPolicy policy) {
+  void a_leader_with_a_different_state_hands_over_even_while_a_follower_keeps_writing(
+      GroupPolicy policy) {
     Cluster cluster = RaftTestKit.of(() -> new Machine(7)).settings(Cluster.SETTINGS).start();
     cluster.simulator().options().usePolicy(policy);
     for (int from = 0; from < 3; from++) {

@@ -6,7 +6,9 @@ import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The election timeout is lowered in a rolling restart, and the leader still has the old one. */
+/**
+ * The election timeout is lowered in a rolling restart, and the leader still has the old timeout.
+ */
 class DifferentTimeoutsTest {
   private static final NodeSettings OLD =
       Cluster.SETTINGS.with(Duration.ofMillis(50), Duration.ofMillis(2_000));
@@ -15,7 +17,10 @@ class DifferentTimeoutsTest {
 
   private final Cluster cluster = Cluster.of(3, OLD, 1);
 
-  /** The simulator also checks at each step that no lease is valid once a later leader exists. */
+  /**
+   * The simulator also checks at each step that no lease is valid once a leader of a later term
+   * exists.
+   */
   @Test
   void no_successor_is_elected_while_the_lease_of_an_isolated_leader_lasts() {
     String leader = cluster.awaitLeader();

@@ -50,7 +50,10 @@ final class DowningSwarm {
   private static final NodeSettings SETTINGS =
       new NodeSettings(INTERVAL, Duration.ofSeconds(1), 0.1, 16, 4096, 4, 1024, 30_000, 2_000, 400);
 
-  /** From this seed on, the voters only grant leases, and do not belong to the Cluster. */
+  /**
+   * From this seed on, the voters of the coordination group do not belong to the Cluster. They only
+   * grant leases to its nodes.
+   */
   static final long FIRST_SEED_WITH_OUTSIDE_VOTERS = 1_000_000;
 
   private final boolean hasOutsideVoters;
@@ -72,12 +75,15 @@ final class DowningSwarm {
   /** True between the end of one epoch and the beginning of the next. */
   private boolean isRestoring;
 
-  /** The node to freeze after its next report, so that it handles the arbiter's reply late. */
+  /**
+   * The node to freeze after it sends its next {@link Report} to the arbiter, so that it handles
+   * the arbiter's reply late.
+   */
   private @Nullable SimulatedClusterNode freezing;
 
   private boolean calm;
 
-  /** True while starting nodes have only the voters as their seed nodes. */
+  /** While this is true, a node that starts uses only the voters as its seed nodes. */
   private boolean joinsOnlyVoters;
 
   private DowningSwarm(long seed, boolean isLarge) {
@@ -222,7 +228,10 @@ final class DowningSwarm {
     joinsOnlyVoters = false;
   }
 
-  /** Makes one more slip, which must not need an operator or a supervisor. */
+  /**
+   * Makes one more mistake: the voters form a second Cluster, or a client is misconfigured. Downing
+   * must resolve it without an operator or a supervisor.
+   */
   private void checkThatSlipsHeal() {
     int voters = simulation.nodes().size();
     if (nodes.size() < 2 * voters && random.nextBoolean()) {
@@ -262,9 +271,9 @@ final class DowningSwarm {
   }
 
   /**
-   * Imitates a restore from a backup, which the simulator does not support. Commands undo some or
-   * all changes to the table while the arbiters are inactive. The members then restart in a new
-   * epoch.
+   * Imitates a restore from a backup, which the simulator does not support. While the arbiters are
+   * inactive, this method proposes commands that undo some or all changes to the {@link
+   * CoordinationTable}. The members then restart in a new epoch.
    */
   private void beginEpoch() {
     isRestoring = true;
@@ -477,9 +486,9 @@ final class DowningSwarm {
     }
   }
 
-  /** Called whenever a node begins a handler. */
+  /** Called whenever a node begins to handle a message. */
   void checkRunning(SimulatedClusterNode node) {
-    // A later epoch may admit a node that was expelled before it had ever run.
+    // If a node was expelled before it had ever run, a later epoch may still let it run.
     require(expelledIn.getOrDefault(node.id, 0L) < node.firstEpoch(), EXPELLED_EARLY, node.id);
     for (SimulatedClusterNode other : nodes.values()) {
       require(

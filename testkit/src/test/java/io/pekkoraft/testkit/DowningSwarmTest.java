@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 class DowningSwarmTest {
 
   @Test
-  void a_seed_repeats_its_run() {
+  void a_seed_gives_the_same_run_every_time() {
     assertThat(DowningSwarm.run(1)).isNotEmpty().isEqualTo(DowningSwarm.run(1));
   }
 
   @Test
   @Tag("sweep")
-  void no_node_is_expelled_or_replaced_while_it_may_begin_a_handler() {
+  void no_node_is_expelled_or_replaced_while_it_may_still_handle_messages() {
     Map<Cause, Long> causes =
         LongStream.rangeClosed(1, Long.getLong("raft.downing.seeds", 60))
             .mapToObj(DowningSwarm::run)
@@ -41,7 +41,7 @@ class DowningSwarmTest {
 
   @Test
   @Tag("sweep")
-  void no_node_is_downed_when_external_voters_become_unreachable() {
+  void no_node_is_downed_when_voters_outside_the_cluster_become_unreachable() {
     List<Expulsion> all =
         LongStream.range(0, Long.getLong("raft.downing.seeds", 60) / 6)
             .mapToObj(i -> DowningSwarm.run(DowningSwarm.FIRST_SEED_WITH_OUTSIDE_VOTERS + i))

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Test cases for {@link InvariantsTest}. Each violates one invariant on elections, boot ids or
- * leadership, and is keyed by that invariant's name.
+ * Test cases for {@link InvariantsTest}. Each case violates one invariant about elections, boot ids
+ * or leadership. Its key in the map is the title of that invariant.
  */
 final class ElectionBreaks {
   private ElectionBreaks() {}
@@ -167,7 +167,7 @@ final class ElectionBreaks {
   private static Leadership published(BrokenGroup g) {
     Leadership leadership = g.leader.running().leadership();
     if (leadership == null) {
-      throw new IllegalStateException("none is published");
+      throw new IllegalStateException("the leader has published no leadership");
     }
     return leadership;
   }

@@ -15,13 +15,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Tries all 1,024 undirected graphs of the links between five members, each for 20 seconds.
+ * Tries all 1,024 ways to cut some of the links between five members, each for 20 seconds. A graph
+ * is the set of links that remain. L1 to L7 are the simulator's liveness checks.
  *
  * <ul>
  *   <li>A leader that still reaches a quorum keeps its term and commits in every second (L7).
- *   <li>Otherwise, if another member can win, a successor is elected in time and stays (L1, L2,
- *       L7). This runs once with equal logs, and once after a command that reached at most one
- *       follower.
+ *   <li>Otherwise, if another member can win an election, a successor is elected in time and stays
+ *       the leader (L1, L2, L7). This case runs once with equal logs, and once after a command that
+ *       reached at most one follower.
  *   <li>If no member can win, only safety is checked.
  * </ul>
  *
@@ -68,7 +69,9 @@ class EveryPartialPartitionTest {
     }
     report("Stable one-way partitions", "directed graphs on four members", "a quorum, both ways");
     assertThat(undisturbed + lost).isEqualTo(4096);
-    assertThat(undisturbed).as("two or three of three links, both ways").isEqualTo(64 * 10);
+    assertThat(undisturbed)
+        .as("the leader keeps two or three of its three links, in both directions")
+        .isEqualTo(64 * 10);
     assertThat(replaced).isPositive();
     assertThat(replacedWithNewerLogs).isPositive();
   }
@@ -139,7 +142,8 @@ class EveryPartialPartitionTest {
     }
 
     /**
-     * Returns whether another member can win. If so, checks that a successor is elected and stays.
+     * Returns whether another member can win an election. If so, checks that a successor is elected
+     * and stays the leader.
      */
     boolean isLeaderReplaced() {
       boolean replaced = partition.canAnybodyWin();

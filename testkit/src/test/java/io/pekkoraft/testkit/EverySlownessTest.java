@@ -103,8 +103,9 @@ class EverySlownessTest {
   }
 
   /**
-   * The group elects a leader while its links and disks are slow, and then becomes fast again.
-   * Later rounds have the normal length, even after an outage.
+   * The group elects a leader while its links and disks are slow, and then they become fast again.
+   * Slowness makes election rounds longer, but later rounds must have the normal length again, even
+   * after an outage.
    */
   @Test
   void electing_a_leader_resets_the_length_of_rounds() {
@@ -118,7 +119,10 @@ class EverySlownessTest {
     }
   }
 
-  /** Tries an outage after every event between the start and the first leader's commit. */
+  /**
+   * Cuts all links after each event in turn, from the start of the group until its first leader
+   * commits.
+   */
   @Test
   void an_outage_alone_never_lengthens_a_round() {
     for (int seed = 0; seed < 10; seed++) {
@@ -126,7 +130,10 @@ class EverySlownessTest {
       for (int events = 0; !wasLed; events++) {
         Run run = new Run(3, new int[] {seed});
         long cutAt = run.simulation.events() + events;
-        run.must("the moment comes", ELECTION_LIMIT, () -> run.simulation.events() >= cutAt);
+        run.must(
+            "the event for the outage is reached",
+            ELECTION_LIMIT,
+            () -> run.simulation.events() >= cutAt);
         wasLed = run.hasCommittedLeader();
         run.outlastOutage();
       }
@@ -134,8 +141,8 @@ class EverySlownessTest {
   }
 
   /**
-   * A late answer doubles the length of election rounds. A resumed member answers many expired
-   * rounds at once, which must count as only one late answer.
+   * A late answer doubles the length of election rounds. A member that resumes after a pause
+   * answers many expired rounds at once. Those answers must count as only one late answer.
    */
   @Test
   void a_burst_of_late_answers_doubles_the_round_length_only_once() {

@@ -5,16 +5,17 @@ import io.pekkoraft.testkit.fault.StepKind;
 import java.util.List;
 
 /**
- * Lists the faults that the library must tolerate. Each row names the counters that show that the
- * simulation injected the fault, or the other tests that cover it.
+ * Lists the faults that the library must tolerate. Each row names either the counters that prove
+ * that the simulation has injected the fault, or the other tests that cover the fault. The number
+ * at the start of a row is the category of its fault.
  */
 final class FaultModel {
 
   /**
    * A fault and the evidence that it is tested.
    *
-   * @param counters the counters that must each reach a minimum; empty if the fault is not
-   *     simulated
+   * @param counters the counters of the fault, each of which must reach a minimum over all random
+   *     runs; empty if the fault is not simulated
    * @param elsewhere for a fault that is not simulated, the tests that cover it or the reason why
    *     there are none
    */
@@ -40,8 +41,11 @@ final class FaultModel {
               StepKind.REPLAYED),
           here("1.1 messages come twice, or three times", Kind.DUPLICATED, Kind.TRIPLED),
           here("1.1 messages overtake each other", Kind.REORDERED),
-          here("1.1 a leader is deaf", StepKind.LEADER_DEAF, Kind.ABDICATION),
-          here("1.1 a follower is mute", StepKind.FOLLOWER_MUTE),
+          here(
+              "1.1 a leader is deaf: it receives no messages",
+              StepKind.LEADER_DEAF,
+              Kind.ABDICATION),
+          here("1.1 a follower is mute: its messages are lost", StepKind.FOLLOWER_MUTE),
           here("1.1 links are cut one way", StepKind.ONE_WAY_CUT),
           here("1.1 partitions", StepKind.PARTITION, StepKind.LEADER_ISOLATED),
           here("1.1 partial partition with a bridge", StepKind.BRIDGE),
@@ -116,8 +120,8 @@ final class FaultModel {
           elsewhere("1.7 thousands of groups", "not in one group's simulation"));
 
   /**
-   * The situations that a full sweep must reach. The invariants prove nothing about a situation
-   * that never occurs.
+   * The situations that must occur in the full set of random runs. The invariants prove nothing
+   * about a situation that never occurs.
    */
   static final List<Kind> SITUATIONS =
       List.of(

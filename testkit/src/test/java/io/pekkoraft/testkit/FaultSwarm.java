@@ -156,7 +156,8 @@ public final class FaultSwarm {
       awaitReadmissions();
     }
     if (simulation.settings().autopilot().equals(AutopilotSettings.OFF)) {
-      // The autopilot would treat the duplicated member as absent.
+      // This phase runs one member in two processes. It is skipped with the autopilot, which would
+      // treat that member as absent.
       new SecondProcess(simulation, plan.seed()).check();
     }
   }

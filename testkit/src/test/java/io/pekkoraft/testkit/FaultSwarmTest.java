@@ -16,8 +16,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * Random runs under faults. {@code -Draft.swarm.seeds=N} sets the number of seeds, {@code
  * -Draft.seed.first=S} the first seed, and {@code -Draft.minutes=M} a duration. {@code
- * -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, that selects the runs in
- * which clients read continuously.
+ * -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, this step selects the runs
+ * in which clients read continuously.
  */
 @Tag("slow")
 class FaultSwarmTest {
@@ -29,7 +29,7 @@ class FaultSwarmTest {
   private static final int MINUTES = Integer.getInteger("raft.minutes", 0);
   private static final int SAMPLE = Math.max(8, SEEDS / 100);
 
-  /** The number of seeds in the short sweep. */
+  /** The number of seeds in the short sweep. A sweep is one run for each seed in a range. */
   private static final int SHORT_SWEEP_SEEDS = 40;
 
   /**
@@ -46,7 +46,8 @@ class FaultSwarmTest {
 
   @Test
   @Tag("sweep")
-  void some_random_faults_break_no_invariant_and_the_group_recovers() throws InterruptedException {
+  void in_a_short_sweep_random_faults_break_no_invariant_and_the_group_recovers()
+      throws InterruptedException {
     new SeedRuns(FIRST, SHORT_SWEEP_SEEDS, 0).run();
   }
 
@@ -79,7 +80,7 @@ class FaultSwarmTest {
     for (FaultModel.Row row : FaultModel.ROWS) {
       for (Enum<?> counter : row.counters()) {
         assertThat(counters.get(counter))
-            .as("how often: %s, of %s", counter, row.fault())
+            .as("the count of %s, for the fault %s", counter, row.fault())
             .isGreaterThanOrEqualTo(enough);
       }
     }
@@ -135,7 +136,10 @@ class FaultSwarmTest {
     System.out.println(FaultSwarm.run(seed, SwarmCommand.replay(seed)));
   }
 
-  /** {@code -Draft.plan=}: a plan, or the name of a file that holds one. */
+  /**
+   * Replays the plan in {@code -Draft.plan}. The value is a plan, or the name of a file that holds
+   * one.
+   */
   @Test
   @EnabledIfSystemProperty(named = "raft.plan", matches = ".+")
   void replay_plan() throws IOException {

@@ -14,9 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Plays every order of the flushes and messages of a {@link ForwardedWrite}, with at most one other
- * event at any place. Every beginning of an order is played too, which covers lost messages. Orders
- * that no member can tell apart are played once.
+ * Plays the flushes and messages of a {@link ForwardedWrite} in every possible order. An order may
+ * also contain one other event, such as a restart, at any position. Every prefix of an order is
+ * played too, which simulates the loss of the remaining messages. If several orders look the same
+ * to the leader and to the follower, only one of them is played.
  */
 @Tag("sweep")
 class FollowerCommitSearchTest {
@@ -33,7 +34,8 @@ class FollowerCommitSearchTest {
 
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-  void an_event_at_any_place_loses_no_write_and_makes_no_read_stale(Event event) {
+  void no_write_is_lost_and_no_read_is_stale_if_another_event_happens_between_any_two_steps(
+      Event event) {
     search(Group.THREE_VOTERS, event, List.of());
 
     assertThat(firstAtFollower).isPositive();

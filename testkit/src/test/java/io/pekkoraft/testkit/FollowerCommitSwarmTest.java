@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the random tests of the protocol with the policy of a journal partition, whose followers
- * commit their own writes. {@code -Draft.partition.seeds=N} sets the number of seeds, and {@code
- * -Draft.seed.first=S} the first.
+ * Runs the random tests of the protocol with the {@link GroupPolicy} of a journal partition. In
+ * such a group, a follower can commit a write that it has forwarded without waiting for the
+ * leader's answer. {@code -Draft.partition.seeds=N} sets the number of seeds, and {@code
+ * -Draft.seed.first=S} sets the first seed.
  */
 @Tag("sweep")
 class FollowerCommitSwarmTest {

@@ -25,9 +25,9 @@ class ForwardedOnceTest {
   private final Cluster cluster = Cluster.of(3);
 
   /**
-   * A follower cannot apply a command, so it fetches a state that is ahead of its log. That state
-   * includes a request that the follower has forwarded. The request's entry arrives after the
-   * state, and the leader's reply is lost.
+   * A follower's state machine throws at a command, so the follower fetches a snapshot that is
+   * ahead of its log. That snapshot includes a request that the follower has forwarded. The
+   * request's entry arrives after the snapshot, and the leader's reply is lost.
    */
   @Test
   void a_request_included_in_a_fetched_state_is_not_proposed_again() {
@@ -63,9 +63,12 @@ class ForwardedOnceTest {
     cluster.awaitConverged();
   }
 
-  /** The leader transfers its leadership and regains it before the skip request arrives. */
+  /**
+   * A follower forwards a request to skip a poisoned command. The leader transfers its leadership
+   * and regains it before that request arrives.
+   */
   @Test
-  void a_forwarded_skip_request_is_accepted_only_in_its_own_term() {
+  void a_forwarded_skip_request_is_accepted_only_in_the_term_in_which_it_was_sent() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
     String next = cluster.others(leader).get(1);

@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A write that the follower b of a journal partition has forwarded to the leader a. The caller
- * chooses when each of its flushes ends and each of its messages arrives. The simulator's
- * invariants judge the commits and the reads.
+ * A write that the follower {@code b} of a journal partition has forwarded to the leader {@code a}.
+ * The caller chooses when each flush of this write ends, and when each message about it arrives.
+ * The simulator's invariants check the commits and the reads.
  */
 final class ForwardedWrite {
   enum Group {
@@ -70,7 +70,7 @@ final class ForwardedWrite {
     C_STORES_AND_ACKNOWLEDGES("a"),
     EVENT("a", "b");
 
-    /** Those of a and b that see this move. */
+    /** The members that can observe this move: {@code a}, {@code b} or both. */
     @SuppressWarnings("ImmutableEnumChecker") // the set is unmodifiable
     final Set<String> members;
 
@@ -84,7 +84,10 @@ final class ForwardedWrite {
 
   private static final Duration ELECTION = Duration.ofMillis(2_100);
 
-  /** An age that regular heartbeats can prove to a follower. */
+  /**
+   * The maximum age of the state for a read that accepts stale data. It is long enough that a
+   * follower with regular heartbeats can answer such a read.
+   */
   private static final Duration AGE = Cluster.SETTINGS.heartbeatInterval().multipliedBy(4);
 
   private static final List<ReadConsistency> READS =
@@ -145,7 +148,10 @@ final class ForwardedWrite {
     cluster.discardHeld();
   }
 
-  /** Heartbeat replies of b are held too, because they would acknowledge the entry. */
+  /**
+   * Returns whether the network holds a message back. The heartbeat replies of b are held too,
+   * because they would acknowledge the entry.
+   */
   private static boolean isHeld(Envelope sent) {
     return sent.message() instanceof AppendEntries
         || to("b", FlushNotice.class).test(sent)
@@ -234,8 +240,9 @@ final class ForwardedWrite {
   }
 
   /**
-   * Reads while the leader does not hear b, and again when it does. Then the held messages are
-   * lost, and the group has to commit another entry on top of all that was committed.
+   * Reads at every member while the heartbeat replies of b are held back, and again after they have
+   * reached the leader. Then the other held messages are lost, and the group has to commit another
+   * entry without losing any committed one.
    */
   void readAndRecover() {
     readEverywhere();

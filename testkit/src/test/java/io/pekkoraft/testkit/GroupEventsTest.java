@@ -51,7 +51,7 @@ class GroupEventsTest {
             });
   }
 
-  /** The leader and the term stay the same, although the follower has timed out. */
+  /** The follower times out while it is cut off, but the group's leader and term stay the same. */
   @Test
   void a_reconnected_follower_publishes_the_same_leader_again() {
     String leader = cluster.awaitLeader();

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Checks L8: while one member's disk or state machine hangs, a healthy majority keeps committing,
- * even when the writes exceed the log's size limit.
+ * Checks the liveness property L8: while one member's disk or state machine hangs, a healthy
+ * majority keeps committing, even when the writes exceed the log's size limit.
  */
 final class HungMember {
   private static final int LOG_SIZES_WRITTEN = 6;
@@ -22,7 +22,10 @@ final class HungMember {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final long LONGEST_NANOS = 30_000_000_000L;
 
-  /** Allows for a handover, an election if the handover fails, and the first commit. */
+  /**
+   * The longest allowed time without a commit, in election timeouts. It leaves time for a handover,
+   * for an election if the handover fails, and for the first commit.
+   */
   private static final int LONGEST_GAP_ELECTION_TIMEOUTS = 10 + 8;
 
   private final Simulator simulation;
@@ -59,8 +62,8 @@ final class HungMember {
   }
 
   /**
-   * Waits until members that lost their databases have fetched a state. The member that is about to
-   * hang may be their only source.
+   * Waits until the members that have lost their state machine's database have fetched the state
+   * again. The member that is about to hang may be the only one that can send it.
    */
   private void awaitLostStates() {
     Invariants invariants = Invariants.of(simulation);
@@ -104,7 +107,7 @@ final class HungMember {
             .anyMatch(known -> known.member().equals(member.id()) && known.answers());
   }
 
-  /** Checks that the entries which a hung member keeps in memory stay bounded. */
+  /** Checks that a hung member keeps only a bounded amount of log in memory. */
   void requireBounded(SimulatedMember hung) {
     NodeSettings settings = simulation.settings();
     long most =

@@ -16,9 +16,9 @@ import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
 /**
- * Enumerates the disk images that a power loss can leave. After each modifying call, the unflushed
- * writes are lost, kept, torn at each sector, or partly kept. Run a workload on a {@link
- * TracedStorage}, and then check each image:
+ * Enumerates the disk images that a power loss can leave. The power can fail after any call that
+ * modifies the storage. The unflushed writes are then lost, kept, torn at a sector boundary, or
+ * partly kept. Run a workload on a {@link TracedStorage}, and then check each image:
  *
  * <pre>{@code
  * CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1);
@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
  * #expectations}).
  */
 public final class CrashImages {
-  /** With at most this many unflushed pieces, all subsets are tried. */
+  /** If at most this many changes (pieces) are unflushed, every subset of them is tried. */
   private static final int ALL_SUBSETS_UP_TO = 5;
 
   private final TracedStorage storage;
@@ -83,9 +83,9 @@ public final class CrashImages {
   }
 
   /**
-   * Sets a function that numbers the test's expectations at each crash point, for example by
-   * counting the confirmed writes. An image with the same files as an earlier one is visited again
-   * only if that number differs.
+   * Sets a function that maps each crash point to a number that stands for the test's expectations
+   * there, such as the count of confirmed writes. An image with the same files as an earlier one is
+   * visited again only if that number differs.
    */
   public CrashImages expectations(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;

@@ -72,7 +72,7 @@ class DirectoryStorageTest {
   }
 
   /**
-   * Without a flush of its parent, a power loss could remove a new directory with all its
+   * Unless the parent directory is flushed, a power loss could remove a new directory with all its
    * acknowledged data.
    */
   @Test
@@ -224,7 +224,7 @@ class DirectoryStorageTest {
         file.write(i * 4L, bytes, 0, 4);
         file.flush();
         storage.syncDirectory();
-        assertThat(Thread.interrupted()).as("the interrupt is handed on").isTrue();
+        assertThat(Thread.interrupted()).as("the thread is still interrupted").isTrue();
       }
       byte[] read = new byte[20];
       Thread.currentThread().interrupt();

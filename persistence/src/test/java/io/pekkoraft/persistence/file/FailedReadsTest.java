@@ -31,14 +31,14 @@ class FailedReadsTest {
   }
 
   @Test
-  void a_read_that_keeps_failing_on_a_working_disk_is_damage() {
+  void a_read_that_keeps_failing_on_a_working_disk_is_reported_as_an_unreadable_block() {
     assertThatThrownBy(() -> readAfter(100, "file"))
         .isInstanceOf(UnreadableBlockException.class)
         .hasMessageContainingAll("offset 512", "injected");
   }
 
   @Test
-  void a_failed_read_is_transient_while_the_disk_accepts_no_writes() {
+  void a_failed_read_is_reported_as_transient_if_the_disk_accepts_no_writes_either() {
     assertThatThrownBy(() -> readAfter(100, "detached/file"))
         .isInstanceOf(TransientIoException.class)
         .hasMessageContaining("injected");

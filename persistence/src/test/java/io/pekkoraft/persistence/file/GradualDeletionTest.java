@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A large file is truncated in steps, unless it has a reader or another hard link. */
+/**
+ * Before a large file is deleted, it is truncated in steps, unless it has a reader or another hard
+ * link.
+ */
 class GradualDeletionTest {
   private static final long SIZE = 3 * DirectoryStorage.TRUNCATE_STEP_BYTES;
 
@@ -32,7 +35,8 @@ class GradualDeletionTest {
   }
 
   @Test
-  void a_file_without_readers_is_truncated_down_to_the_last_step() throws IOException {
+  void a_file_without_readers_is_truncated_to_the_size_of_one_step_and_then_deleted()
+      throws IOException {
     storage.openForReading("large").close();
     try (RandomAccessFile untracked =
         new RandomAccessFile(directory.resolve("large").toFile(), "r")) {

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A directory in memory that remembers what a power loss would leave: the content of each file at
- * its last flush, and the names at the last flush of the directory.
+ * its last flush, and the file names at the last flush of the directory.
  */
 public final class MemoryStorage implements Storage {
   private static final int SECTOR = 512;
@@ -89,7 +89,7 @@ public final class MemoryStorage implements Storage {
     return space;
   }
 
-  /** Refuses once to open a file or the directory, after {@code count} successes. */
+  /** Fails one attempt to open a file or the directory, after {@code count} successful attempts. */
   public void refuseOpenAfter(int count) {
     opensUntilRefusal = count;
   }

@@ -106,8 +106,8 @@ public final class TracedStorage implements Storage {
   }
 
   /**
-   * Simulates a full copy-on-write file system, on which each write fails after half of its
-   * sectors.
+   * Simulates a full copy-on-write file system, on which each write stores half of its sectors and
+   * then fails.
    */
   public synchronized void setFull(boolean isFull) {
     full = isFull;

@@ -27,7 +27,7 @@ class TransientIoExceptionTest {
   }
 
   @Test
-  void a_failed_read_a_missing_file_and_an_exception_of_java_code_are_not_transient() {
+  void failed_reads_missing_files_and_exceptions_thrown_by_java_code_are_not_transient() {
     assertThatThrownBy(() -> Files.readAllBytes(directory))
         .matches(failure -> !TransientIoException.isCauseOf(failure));
     assertThatThrownBy(() -> Files.readAllBytes(directory.resolve("missing")))

@@ -34,7 +34,10 @@ public final class LoadProcess {
   private static final int SNAPSHOT_EVERY = 400;
   private static final Duration START_AGAIN_AFTER = Duration.ofMillis(200);
 
-  /** Unbuffered, so that each line is a single write that a kill cannot split. */
+  /**
+   * Standard output without a buffer. Each line is a single write, so killing the process cannot
+   * leave half a line.
+   */
   private static final FileOutputStream OUT = new FileOutputStream(FileDescriptor.out);
 
   private LoadProcess() {}

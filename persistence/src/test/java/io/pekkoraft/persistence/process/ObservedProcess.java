@@ -61,7 +61,7 @@ final class ObservedProcess {
       case "R" -> {
         long recovered = Long.parseLong(words[2]);
         assertThat(recovered)
-            .as("recovered of %s", words[1])
+            .as("last event that %s recovered", words[1])
             .isGreaterThanOrEqualTo(confirmed.getOrDefault(words[1], 0L));
         confirmed.put(words[1], recovered);
       }

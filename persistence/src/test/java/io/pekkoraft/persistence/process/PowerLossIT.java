@@ -68,9 +68,11 @@ class PowerLossIT {
     Figures.write(
         "Power losses of a file system",
         Figures.line("power losses", ROUNDS),
-        Figures.line("that took a file which was not flushed", lost),
-        Figures.line("events confirmed, all there", process.events()));
-    assertThat(lost).as("rounds in which the loss was real").isGreaterThan(ROUNDS / 2);
+        Figures.line("power losses that destroyed a file that was not flushed", lost),
+        Figures.line("events confirmed and found", process.events()));
+    assertThat(lost)
+        .as("rounds in which the power loss destroyed an unflushed file")
+        .isGreaterThan(ROUNDS / 2);
   }
 
   @Test
@@ -81,7 +83,7 @@ class PowerLossIT {
     ObservedProcess process = new ObservedProcess(mount.resolve("data"));
     try {
       process.start();
-      // Something else takes the space while the log is in use.
+      // Another file fills the disk while the log is in use.
       fill(mount.resolve("other"));
       process.listenUntil(line -> line.startsWith("F "));
       process.kill();
@@ -94,7 +96,7 @@ class PowerLossIT {
       process.kill();
       run("umount", mount.toString());
     }
-    Figures.write("Full disk", Figures.line("events confirmed, all there", process.events()));
+    Figures.write("Full disk", Figures.line("events confirmed and found", process.events()));
   }
 
   /** Btrfs is copy-on-write, so even an overwrite needs free space. */
@@ -129,7 +131,7 @@ class PowerLossIT {
     Figures.write(
         "Full btrfs",
         Figures.line("writes refused", process.failures()),
-        Figures.line("events confirmed, all there", process.events()));
+        Figures.line("events confirmed and found", process.events()));
   }
 
   /** Writes until no space is left. */

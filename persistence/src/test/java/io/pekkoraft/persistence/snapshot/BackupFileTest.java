@@ -156,7 +156,7 @@ class BackupFileTest {
   }
 
   @Test
-  void a_file_created_during_the_backup_is_not_overwritten() throws IOException {
+  void a_file_that_takes_the_target_name_during_the_backup_is_not_overwritten() throws IOException {
     Path other = Files.writeString(directory.resolve("other"), "mine");
     Path file = directory.resolve("kv.backup");
     InputStream backup = followedBy(bytes(), () -> other.toFile().renameTo(file.toFile()));

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots that are lists of files: how they are written, transferred, deleted and backed up. */
+/**
+ * Tests snapshots that consist of a list of files: how they are written, transferred, deleted and
+ * backed up.
+ */
 @Tag("slow")
 class FileListTest {
   private static final int LARGE = 300_000;
@@ -71,7 +74,10 @@ class FileListTest {
     return source.createList(index, PROTOCOL, Stream.of(files).map(StateFile::of).toList(), hashed);
   }
 
-  /** Returns null if the snapshot is not complete after {@code limit} bytes. */
+  /**
+   * Transfers the snapshot to the target. Returns null if it is not complete after {@code limit}
+   * bytes.
+   */
   private @Nullable SnapshotFile transfer(
       long index, SnapshotFile snapshot, long limit, Path... reusable) throws IOException {
     SnapshotPartReader reader = source.partReader();
@@ -142,7 +148,7 @@ class FileListTest {
   }
 
   @Test
-  void a_file_is_linked_and_hashed_once() throws IOException {
+  void a_file_that_is_in_two_snapshots_is_hard_linked_and_hashed_only_once() throws IOException {
     snapshot(1, a, b);
     assertHolds(source, snapshot(2, a, b, c), a, b, c);
     assertThat(hashed.size()).isEqualTo(3 * LARGE);
@@ -167,7 +173,7 @@ class FileListTest {
   }
 
   @Test
-  void names_that_are_paths_or_repeated_are_refused() {
+  void file_names_that_are_paths_or_duplicates_are_refused() {
     for (String name : List.of("", "..", "x/y", "a")) {
       List<StateFile> files = List.of(StateFile.of(a), StateFile.of(name, PROTOCOL));
       assertThatThrownBy(() -> source.createList(1, PROTOCOL, files, hashed))
@@ -202,7 +208,7 @@ class FileListTest {
   }
 
   @Test
-  void no_changed_byte_is_accepted() throws IOException {
+  void a_received_snapshot_with_any_changed_byte_is_rejected() throws IOException {
     SnapshotFile snapshot = snapshot(1, file("small", 9));
     for (int i = 0; i < snapshot.length(); i++) {
       byte[] range = source.readPart(snapshot.name(), 0, PART);
@@ -359,14 +365,14 @@ class FileListTest {
     Path foreign = Files.createDirectories(root.resolve("1.files/@eaDir/index"));
     assertThatThrownBy(() -> BackupFile.delete(first)).isInstanceOf(IOException.class);
 
-    BackupFile.deleteUnfinished(root, "1"); // as the schedule does before each backup
+    BackupFile.deleteUnfinished(root, "1"); // every scheduled backup starts with this call
 
     assertThat(foreign).exists();
     assertThat(stored("1.files", a)).doesNotExist();
   }
 
   @Test
-  void files_that_are_reported_as_gone_do_not_return_after_a_power_loss() throws IOException {
+  void files_that_are_reported_as_deleted_do_not_reappear_after_a_power_loss() throws IOException {
     MemoryStorage disk = new MemoryStorage();
     try (SnapshotFiles files = SnapshotFiles.open(disk)) {
       files.createList(1, PROTOCOL, List.of(StateFile.of(a)), hashed);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A backup that is fetched in parts downloads only missing files, and is deleted if it is
- * incomplete.
+ * Tests a backup that is fetched in parts. Only the files that earlier backups lack are downloaded,
+ * and an incomplete backup is deleted.
  */
 class IncomingBackupTest {
   private static final int LARGE = IncomingBackup.PART_BYTES + 1000;
@@ -36,7 +36,10 @@ class IncomingBackupTest {
     return StateFile.of(name, bytes);
   }
 
-  /** Returns how many bytes were fetched. Each part is read twice, as if its answer was lost. */
+  /**
+   * Fetches a backup and returns how many bytes were transferred. Each part is requested twice, as
+   * if the first reply had been lost.
+   */
   private long fetch(String name, UnaryOperator<byte[]> network, StateFile... tables)
       throws IOException {
     long fetched = 0;

@@ -79,7 +79,7 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void a_damaged_snapshot_is_put_aside_and_the_message_says_what_to_do() throws IOException {
+  void a_damaged_snapshot_is_renamed_and_the_error_says_what_to_do() throws IOException {
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));
     SnapshotFile file = write(files, 1, 0);
     Path path = temp.resolve("snapshots").resolve(file.name());
@@ -95,7 +95,7 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void every_flipped_bit_of_the_checksums_is_found() throws IOException {
+  void a_flipped_bit_anywhere_in_the_checksum_trailer_is_detected() throws IOException {
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));
     SnapshotFile file = write(files, 0, 1000);
     Path path = temp.resolve("snapshots").resolve(file.name());

@@ -28,8 +28,8 @@ class MutatedSnapshotTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
   /**
-   * The number of warm-up reads. They are not measured, so that class loading does not count as
-   * allocation.
+   * The number of warm-up reads. They are not measured, so that the memory used for class loading
+   * is not counted.
    */
   private static final int WARM_UP = 500;
 
@@ -65,7 +65,8 @@ class MutatedSnapshotTest {
         Figures.line("snapshots read", MUTATIONS),
         Figures.line("rejected with a specific error", refused),
         Figures.line(
-            "bytes of one", Objects.requireNonNull(files.values().iterator().next()).length),
+            "bytes of one snapshot",
+            Objects.requireNonNull(files.values().iterator().next()).length),
         Figures.line("bytes allocated to read it, at most", maxAllocated));
     assertThat(refused).isBetween(MUTATIONS / 4, MUTATIONS - 1);
   }

@@ -53,7 +53,9 @@ class SnapshotCrashPointTest {
     return (int) facts.stream().filter(fact -> fact.position() <= crashPoint).count();
   }
 
-  /** The newest confirmed snapshot, or a newer one that was being saved, can be loaded. */
+  /**
+   * Checks that the newest confirmed snapshot, or a newer one that was being saved, can be loaded.
+   */
   private void verify(CrashImages.Image image) {
     long confirmed = 0;
     for (Fact fact : facts) {

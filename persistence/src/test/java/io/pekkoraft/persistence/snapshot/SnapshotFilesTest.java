@@ -74,9 +74,12 @@ class SnapshotFilesTest {
     assertThat(file.length()).isEqualTo(STATE.length);
   }
 
-  /** The golden file was written by a version that had no trailers. */
+  /**
+   * The golden file comes from a version that did not end snapshot files with a checksum trailer.
+   */
   @Test
-  void a_file_without_a_trailer_is_read_sent_and_verified() throws IOException {
+  void a_file_without_a_trailer_can_be_read_and_sent_and_its_damage_is_detected()
+      throws IOException {
     byte[] content = golden("state-machine-snapshot-v0.golden");
     String hash = "7b7ad981b252d98836d74f0476a371e5307ed1854651ab9d896c41c526cc486d";
     SnapshotFile old =
@@ -218,7 +221,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void names_cannot_leave_the_directory() throws IOException {
+  void a_file_name_that_points_outside_the_directory_is_refused() throws IOException {
     SnapshotFiles files = open();
     assertThatThrownBy(() -> files.readPart("../secret", 0, 10))
         .isInstanceOf(SnapshotDamagedException.class);

@@ -137,7 +137,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void no_persistence_id_reaches_outside_the_directory() throws IOException {
+  void a_snapshot_is_stored_inside_the_directory_whatever_its_persistence_id() throws IOException {
     for (String id : new String[] {"../../x", "/etc/passwd", "a\0b", "ä".repeat(400), ""}) {
       snapshots.save(snapshot(id, 1, id));
       assertThat(text(snapshots.load(id, snapshots.find(id).get(0)))).isEqualTo(id);
@@ -146,7 +146,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_damaged_snapshot_is_put_aside() throws IOException {
+  void a_damaged_snapshot_is_renamed_and_the_older_one_stays_readable() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     snapshots.save(snapshot("a", 6, "six"));
     StoredName newest = snapshots.find("a").get(0);

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that the tool checks a real member's log, descriptors and snapshot files against each
- * other.
+ * Tests that {@link LogTool} checks a real member's log, snapshot descriptors and snapshot files
+ * against each other.
  */
 @Tag("slow")
 class LogToolSnapshotFilesTest {
@@ -197,7 +197,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void leftover_and_foreign_files_are_listed_but_are_not_damage() throws IOException {
+  void leftover_and_foreign_files_are_listed_but_not_reported_as_damage() throws IOException {
     Files.write(snapshots.resolve("temporary-own-9"), new byte[5]);
     Files.write(snapshots.resolve("letter.txt"), new byte[5]);
     Result result = run("verify", data);
@@ -253,7 +253,10 @@ class LogToolSnapshotFilesTest {
     }
   }
 
-  /** A node that has lost its log creates an empty one before it refuses to start the member. */
+  /**
+   * A node that has lost its log creates an empty log, and only then refuses to start the member.
+   * The tool must not take that new log for the member's.
+   */
   @Test
   void a_new_log_in_place_of_a_lost_one_is_reported_as_damage() throws IOException {
     try (Stream<Path> files = Files.list(data.resolve("journal"))) {

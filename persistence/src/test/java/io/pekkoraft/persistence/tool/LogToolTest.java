@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the tool's output and exit codes. */
+/** Tests the output and the exit codes of {@link LogTool}. */
 class LogToolTest {
   @TempDir Path directory;
 
@@ -323,7 +323,7 @@ class LogToolTest {
   }
 
   @Test
-  void a_missing_journal_is_damage_once_a_group_was_started() throws IOException {
+  void a_missing_journal_is_reported_as_damage_once_a_group_has_been_started() throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     identify(data);
     Result fresh = run("verify", data.toString());
@@ -379,7 +379,7 @@ class LogToolTest {
   }
 
   @Test
-  void damage_without_lost_events_is_reported_as_such() throws IOException {
+  void the_report_says_so_if_the_damage_has_destroyed_no_events() throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     Objects.requireNonNull(files.get(SampleLogs.SEGMENT))[511] = 1;
     writeFiles(files);

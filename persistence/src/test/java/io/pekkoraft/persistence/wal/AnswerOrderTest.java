@@ -110,7 +110,8 @@ class AnswerOrderTest {
       TestKit probe = new TestKit(system);
       ActorRef busy = system.actorOf(Props.create(Busy.class, () -> new Busy(probe.getRef())));
       for (int round = 0; round < ROUNDS; round++) {
-        // Pekko collects the calls made during a write, and sends them on that write's first reply.
+        // Pekko collects the calls made during a write, and sends them to the journal when that
+        // write's first reply arrives.
         busy.tell(Command.PERSIST, ActorRef.noSender());
         busy.tell(round % 2 == 0 ? Command.DEFER : Command.REJECT, ActorRef.noSender());
         busy.tell(Command.DEFER, ActorRef.noSender());

@@ -28,7 +28,10 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.util.Failure;
 
-/** Compares the journal's direct replies with the replies that Pekko would send. */
+/**
+ * With {@code direct-replies} on, the journal plug-in answers write requests itself. This test
+ * compares those replies with the ones that Pekko would send.
+ */
 @Tag("pekko-internals")
 class DirectRepliesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -130,7 +133,7 @@ class DirectRepliesTest {
   private static void ask(
       ActorRef journal, TestKit probe, List<String> heard, int answers, Object... messages) {
     var envelopes = CollectionConverters.asScala(Arrays.asList(messages)).toList();
-    @SuppressWarnings({"unchecked", "rawtypes"}) // all of them are envelopes
+    @SuppressWarnings({"unchecked", "rawtypes"}) // each is a PersistentEnvelope
     var request = new JournalProtocol.WriteMessages((Seq) envelopes, probe.getRef(), 3);
     journal.tell(request, probe.getRef());
     for (int i = 0; i < answers; i++) {

@@ -47,7 +47,8 @@ class LongOpeningTest {
       return TracedStorage.of(used.content())
           .with(
               (call, number) -> {
-                // The first read is of the store file, and the second of a segment.
+                // Block the second read, which reads a segment. The first one reads the file named
+                // "store".
                 if (call == TracedStorage.Call.READ && reads.incrementAndGet() == 2) {
                   IS_READ.countDown();
                   await(RESUME);

@@ -170,9 +170,13 @@ class WalFormatTest {
     assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).hasSize(3);
   }
 
-  /** This store predates segment recycling, and uses all features of batch versions 2 and 3. */
+  /**
+   * The golden store was written before segments were recycled. It uses all features of the batch
+   * format in versions 2 and 3.
+   */
   @Test
-  void a_store_of_version_3_keeps_its_tags_and_lost_ids_and_stays_writable() throws IOException {
+  void a_store_of_version_3_keeps_its_tags_remembers_which_ids_lost_events_and_stays_writable()
+      throws IOException {
     LogFixture log = LogFixture.reopened(store("store-v3.golden"));
     assertThat(log.replay("a")).containsExactly("2 two", "3 three");
     assertThat(log.replay("b")).containsExactly("1 tagged", "2 " + "p".repeat(700));
@@ -240,7 +244,9 @@ class WalFormatTest {
       assertThat(segment.get(offset + length - 1)).isEqualTo((byte) 0xA5);
       offset += length;
     }
-    assertThat(kinds).as("opening, mark, data, data").isEqualTo(4211);
+    assertThat(kinds)
+        .as("the kinds of the four batches: opening, mark, data, data")
+        .isEqualTo(4211);
     assertThat(texts).hasToString("hello world ");
   }
 

@@ -179,7 +179,7 @@ class WalJournalTest {
   }
 
   @Test
-  void actors_share_flushes() {
+  void the_writes_of_several_actors_share_one_flush() {
     ActorSystem system = start(Map.of());
     TestKit probe = new TestKit(system);
     List<ActorRef> keepers = new ArrayList<>();
@@ -188,7 +188,8 @@ class WalJournalTest {
     }
     long events = 0;
     long flushes = 0;
-    // Batching depends on timing, so repeat the burst until flushes are shared.
+    // Batching depends on timing, so repeat the burst of writes until it needs clearly fewer
+    // flushes than events.
     for (int burst = 0; burst < 20 && flushes * 5 >= events * 4; burst++) {
       WalCounters before = burst == 0 ? new WalCounters(0, 0, 0, 0, 0, 0) : counters(system);
       for (int round = 0; round < 10; round++) {

@@ -163,7 +163,10 @@ public final class Browser implements AutoCloseable {
         "\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"" + scheme + "\"}]");
   }
 
-  /** Returns the value of a JavaScript expression, or of the promise that it gives, as text. */
+  /**
+   * Returns the value of a JavaScript expression as text. If the value is a promise, waits for its
+   * result.
+   */
   public String evaluate(String expression) {
     String escaped = expression.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     // Percent-encoded, so that the answer contains no JSON escapes.

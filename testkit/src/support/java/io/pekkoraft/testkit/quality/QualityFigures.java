@@ -42,7 +42,7 @@ public final class QualityFigures {
   }
 
   /**
-   * @param measure what was measured, its unit included; without an equals sign
+   * @param measure what was measured, including its unit. It must not contain an equals sign
    * @throws IllegalArgumentException if the resulting line could not be parsed
    */
   public QualityFigures add(String measure, String value) {
@@ -62,7 +62,7 @@ public final class QualityFigures {
     return add(measure, String.format(Locale.ROOT, "%,.2f", value));
   }
 
-  /** Prints the figures and leaves them for the report. */
+  /** Prints the figures and saves them for the report. */
   public void write() {
     Path directory =
         Path.of("target", "quality", System.getProperty("raft.quality.column", "verify"));

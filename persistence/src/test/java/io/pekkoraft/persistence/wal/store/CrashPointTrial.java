@@ -7,8 +7,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for mutation tests of the write-ahead log. It checks all crash points of a seeded
- * workload, and returns a description of the first violation, or null.
+ * The entry point for mutation tests of the write-ahead log. It runs a seeded workload, checks the
+ * log after a simulated power loss at each disk call, and returns a description of the first
+ * violation, or null.
  */
 public final class CrashPointTrial implements LongFunction<@Nullable String> {
   @Override

@@ -25,7 +25,7 @@ final class CrashPoints {
   private int recycled;
   private int nested;
 
-  /** Returns the number of images with a recycled segment. */
+  /** Returns the number of images in which a segment reuses the file of an older one. */
   int recycled() {
     return recycled;
   }
@@ -36,7 +36,8 @@ final class CrashPoints {
   }
 
   /**
-   * Runs a workload, and checks the images at all its crash points.
+   * Runs a workload, and checks the images at all its crash points, which are the moments between
+   * two calls that modify the disk.
    *
    * @throws AssertionError if an image lacks confirmed data, or has data that was never written
    */
@@ -92,7 +93,8 @@ final class CrashPoints {
    */
   private static void verifyOpened(TracedStorage first, WalHistory history, int crashPoint)
       throws IOException {
-    // A power loss must not look like damage, so recovery without salvage has to succeed.
+    // A power loss must not look like damage, so the strict recovery, which refuses a damaged log,
+    // has to succeed.
     RecoveredWal unused = WalRecovery.recover(new ReadOnlyStorage(first));
     SteppedStore opened = SteppedStore.open(first.provider());
     history.verify(opened, crashPoint);

@@ -145,7 +145,9 @@ public final class LogFixture {
         id, sequenceNr, 7, "m", "writer", Payload.of(42, "s", text.getBytes(UTF_8)), null);
   }
 
-  /** Returns an id's events as strings of sequence number and text. */
+  /**
+   * Returns the events of a persistence id, each as a string with its sequence number and its text.
+   */
   public List<String> replay(String id) {
     return replay(id, 0, Long.MAX_VALUE, Long.MAX_VALUE);
   }

@@ -31,8 +31,8 @@ class MutatedLogTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
   /**
-   * The number of warm-up reads. They are not measured, so that class loading does not count as
-   * allocation.
+   * The number of warm-up reads. They are not measured, so that the memory used for class loading
+   * is not counted.
    */
   private static final int WARM_UP = 500;
 
@@ -68,10 +68,9 @@ class MutatedLogTest {
         Figures.line("logs read", MUTATIONS),
         Figures.line("rejected with a specific error", refused),
         Figures.line(
-            "bytes of one", files.values().stream().mapToLong(bytes -> bytes.length).sum()),
-        Figures.line("of which nothing can be saved", beyondSalvage),
-        Figures.line(
-            "bytes allocated in all to read it or save what can be, at most", maxAllocated));
+            "bytes of one log", files.values().stream().mapToLong(bytes -> bytes.length).sum()),
+        Figures.line("logs from which nothing can be salvaged", beyondSalvage),
+        Figures.line("bytes allocated to read it or to salvage it, at most", maxAllocated));
     assertThat(refused).isBetween(MUTATIONS / 4, MUTATIONS - 1);
   }
 
@@ -96,7 +95,7 @@ class MutatedLogTest {
     return WalRecovery.recoverOrSalvage(storage, new OpeningProgress());
   }
 
-  /** Recovers a log, with or without salvage. */
+  /** Recovers a log, either strictly or by salvaging the intact records of a damaged one. */
   private interface Reading {
     @Nullable RecoveredWal of(Storage storage) throws IOException;
   }
@@ -118,7 +117,7 @@ class MutatedLogTest {
     }
   }
 
-  /** Checks that a log that opens can be replayed and written. */
+  /** Checks that a log can be replayed and written after it has opened without an error. */
   private static void readAll(Map<String, byte[]> files) throws IOException {
     SteppedStore store = SteppedStore.open(TracedStorage.of(files).provider());
     try {
@@ -130,7 +129,8 @@ class MutatedLogTest {
       store.run();
       assertThat(result.isDone()).isTrue();
     } catch (WalException named) {
-      // Acceptable: a record contradicts the index, or a sequence number cannot grow further.
+      // A specific error is acceptable: a mutated record may contradict the index, or have the
+      // highest possible sequence number.
       assertThat(named).isNotNull();
     }
   }

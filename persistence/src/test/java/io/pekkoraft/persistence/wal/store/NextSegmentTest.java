@@ -106,7 +106,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void dropped_segments_that_are_not_kept_as_spares_are_freed_gradually() {
+  void dropped_segments_that_are_not_kept_for_reuse_are_freed_gradually() {
     while (!log.storage.list().contains(SegmentFormat.fileName(5))) {
       write(SLICE);
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks disk usage when several groups write one event each, while another keeps writing and
- * deleting. Use {@code -Draft.quiet.mib=4096} for a larger run.
+ * Checks disk usage when several quiet groups write one event each, while a busy group keeps
+ * writing and deleting. Use {@code -Draft.quiet.mib=4096} for a larger run.
  */
 @Tag("slow")
 class QuietGroupTest {
@@ -48,7 +48,7 @@ class QuietGroupTest {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void quiet_groups_do_not_pin_the_segments_of_a_busy_group() throws IOException {
+  void the_events_of_quiet_groups_do_not_keep_old_segments_from_being_deleted() throws IOException {
     String payload = "x".repeat(EVENT);
     long peakBytes = 0;
     int events = (int) ((long) MIB * (1 << 20) / EVENT);

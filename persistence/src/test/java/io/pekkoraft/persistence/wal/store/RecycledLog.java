@@ -17,8 +17,9 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
- * A log whose newest segment is recycled and full of old batches. All data batches have the same
- * size, so new headers are written at the offsets of old ones.
+ * A log whose newest segment is recycled: it reuses the file of a dropped segment, and is still
+ * full of old batches. All data batches have the same size, so new headers are written at the
+ * offsets of old ones.
  */
 final class RecycledLog {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -132,7 +133,10 @@ final class RecycledLog {
       return Arrays.copyOfRange(bytes(files, name), at + i * SECTOR, at + (i + 1) * SECTOR);
     }
 
-    /** Returns the files with only those sectors of the batch whose bit is set in {@code kept}. */
+    /**
+     * Returns the files after a torn write: sector i of the batch is on disk only if bit i of
+     * {@code kept} is set.
+     */
     Map<String, byte[]> withSectors(long kept) {
       Map<String, byte[]> files = new HashMap<>(without);
       byte[] segment = bytes(without, name).clone();

@@ -18,7 +18,10 @@ public final class SampleLogs {
 
   private SampleLogs() {}
 
-  /** Returns a log with two ids, one deletion, a mark, and a large last event. */
+  /**
+   * Returns a log with two persistence ids, one deletion, a mark (the empty batch that an idle log
+   * writes), and a large last event.
+   */
   public static Map<String, byte[]> intact() {
     LogFixture log = new LogFixture(new MemoryStorage());
     log.write("a", 1, "one");
@@ -47,7 +50,10 @@ public final class SampleLogs {
     return changed((bytes, end) -> bytes[SegmentFormat.HEADER_BYTES + 1024 + 90] ^= 1);
   }
 
-  /** Returns the damaged log after a salvage has recorded the lost ids. */
+  /**
+   * Returns the damaged log after a store has opened it and has recorded which ids may have lost
+   * events.
+   */
   public static Map<String, byte[]> salvaged() {
     LogFixture log = LogFixture.reopened(damaged());
     log.run();

@@ -20,7 +20,10 @@ class ScrubTest {
 
   private final TracedStorage storage = TracedStorage.empty();
 
-  /** Writes, deletes and scrubs events. More events lead to more spare and recycled segments. */
+  /**
+   * Writes, deletes and scrubs events. With more events, more segment files are kept for reuse or
+   * have been reused.
+   */
   private SteppedStore scrubbed(int events) throws IOException {
     SteppedStore log = SteppedStore.open(storage.provider());
     log.store().write(List.of(LogFixture.event("quiet", 1, "kept")), failure -> {});

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests replacing a log that cannot be opened with an empty one. */
+/**
+ * Tests how a log that cannot be opened is set aside: its files are renamed, and an empty log takes
+ * its place.
+ */
 class SetAsideTest {
   private static MemoryStorage withoutStoreFile() {
     LogFixture log = new LogFixture();
@@ -23,7 +26,8 @@ class SetAsideTest {
   }
 
   @Test
-  void the_old_files_are_kept_and_the_new_log_treats_unknown_ids_as_lost() throws IOException {
+  void the_old_files_are_kept_and_the_new_log_assumes_that_unknown_ids_have_lost_events()
+      throws IOException {
     MemoryStorage storage = withoutStoreFile();
     Map<String, byte[]> before = storage.durable();
 
@@ -47,7 +51,8 @@ class SetAsideTest {
   }
 
   @Test
-  void unknown_ids_stay_lost_after_a_crash_right_after_the_replacement() throws IOException {
+  void unknown_ids_still_count_as_lost_if_the_process_crashes_right_after_the_replacement()
+      throws IOException {
     MemoryStorage storage = withoutStoreFile();
     SetAsideFiles.renameAll(storage);
     LogFixture crashed = new LogFixture(storage); // none of its tasks has run

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A store on any storage, whose tasks and timers the test runs manually. */
+/**
+ * Opens a {@link WalStore} on any storage, and lets the test run the store's tasks and timers
+ * manually.
+ */
 public final class SteppedStore {
   static final int SEGMENT_SIZE = SegmentFormat.MIN_SEGMENT_SIZE;
 
@@ -63,7 +66,9 @@ public final class SteppedStore {
     run();
   }
 
-  /** Returns an id's events as strings of sequence number and text. */
+  /**
+   * Returns the events of a persistence id, each as a string with its sequence number and its text.
+   */
   List<String> replay(String id) throws IOException {
     List<String> events = new ArrayList<>();
     store.replay(

@@ -25,18 +25,18 @@ class WalAllocationTest {
   private static final int IDS = 64;
   private static final int EVENTS = 1000;
 
-  /** The maximum number of batches, which gives the JIT compiler time to optimize. */
+  /** The maximum number of batches. It is high enough to give the JIT compiler time to optimize. */
   private static final int BATCHES = 1000;
 
   /**
-   * An allocation target of less than one object per event. The test ends early when it reaches the
-   * target.
+   * The test ends early when a batch allocates fewer bytes than this, which means less than one
+   * object per event.
    */
   private static final long GOAL = 16L * EVENTS;
 
   /**
-   * Allows one small object per event, because escape analysis varies between runs. Copying an
-   * event or its id would allocate much more.
+   * The limit on the bytes allocated for a batch. It allows one small object per event, because
+   * escape analysis varies between runs. Copying an event or its id would allocate much more.
    */
   private static final long LIMIT = 48L * EVENTS;
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("sweep")
 class WalBitFlipTest {
-  /** The sampling interval for payloads and unused space. Every header byte is tested. */
+  /**
+   * In payloads and unused space, one byte in this many is tested. In headers, every byte is
+   * tested.
+   */
   private static final int STEP = 29;
 
   private static final int HEADER = BatchHeader.BYTES + RecordFormat.HEADER_BYTES;
@@ -57,13 +60,13 @@ class WalBitFlipTest {
             "content: nothing changed",
             "behind the end: nothing changed")
         .isSubsetOf(
-            "content: named",
+            "content: damage reported",
             "content: lost events named",
             "content: a deletion undone",
             "content: nothing changed",
             "behind the end: nothing changed",
             "behind the end: lost events named",
-            "behind the end: named");
+            "behind the end: damage reported");
   }
 
   private static boolean startsBatch(byte[] bytes, int at) {
@@ -106,7 +109,7 @@ class WalBitFlipTest {
       counts.merge(region + "lost events named", 1, Integer::sum);
     } catch (WalDamagedException | UnsupportedWalVersionException named) {
       assertThat(named).hasMessageContaining("file [").hasMessageContaining("offset");
-      counts.merge(region + "named", 1, Integer::sum);
+      counts.merge(region + "damage reported", 1, Integer::sum);
     }
   }
 }

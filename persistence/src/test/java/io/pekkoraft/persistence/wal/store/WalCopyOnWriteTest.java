@@ -46,7 +46,8 @@ class WalCopyOnWriteTest {
   }
 
   /**
-   * The remains of a long failed write extend past a short retry, and must not be read as a batch.
+   * A long write fails, and a shorter one overwrites only its beginning. The remaining bytes of the
+   * long write must not be read as a batch.
    */
   @Test
   void a_partial_write_is_cleaned_up_wherever_it_stopped() {
@@ -66,9 +67,12 @@ class WalCopyOnWriteTest {
     }
   }
 
-  /** The disk becomes full at random times, which also affects seals, opening batches and marks. */
+  /**
+   * The disk becomes full at random times, so the batches that the log writes by itself fail too:
+   * at the start and the end of a segment, and when the log is idle.
+   */
   @Test
-  void confirmed_writes_survive_a_randomly_full_disk_and_power_losses() {
+  void confirmed_writes_survive_power_losses_and_a_disk_that_fills_up_at_random_times() {
     for (long seed = 1; seed <= 20; seed++) {
       runWorkload(new SplittableRandom(seed));
     }

@@ -50,7 +50,7 @@ class WalCrashPointTest {
         Figures.line("distinct images", distinct),
         "by kind = " + counts,
         Figures.line("with a recycled segment", points.recycled()),
-        Figures.line("of a second power loss while opening", points.nested()));
+        Figures.line("images of a second power loss while opening", points.nested()));
     assertThat(distinct).isGreaterThanOrEqualTo(IMAGES);
     assertThat(points.nested()).isPositive();
     assertThat(points.recycled()).isGreaterThan(IMAGES / 10);

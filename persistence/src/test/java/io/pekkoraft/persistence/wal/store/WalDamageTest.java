@@ -21,7 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Damage to acknowledged data is reported, and never silently truncated. */
+/** Damage to acknowledged data is reported. The log is never silently truncated at the damage. */
 class WalDamageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
@@ -57,8 +57,8 @@ class WalDamageTest {
   }
 
   /**
-   * Opens the log, and returns how many of its two ids are usable. Each must be complete or
-   * rejected.
+   * Opens the log, and returns how many of its two persistence ids are usable. For each id, the log
+   * must either return all events or report a loss.
    */
   private static int served(Map<String, byte[]> files, String what) {
     LogFixture log;
@@ -71,7 +71,10 @@ class WalDamageTest {
     int served = served(log, what);
     log.run();
     log.fireTimers();
-    assertThat(served(LogFixture.reopened(log.storage.durable()), what + ", the start after it"))
+    assertThat(
+            served(
+                LogFixture.reopened(log.storage.durable()),
+                what + ", at the start after the first one"))
         .isEqualTo(served);
     return served;
   }
@@ -115,7 +118,8 @@ class WalDamageTest {
       byte[] damaged = file(files, SEGMENT).clone();
       damaged[at] ^= (byte) (1 << (at % 8));
       if (served(with(files, SEGMENT, damaged), "bit flipped in byte " + at) < 2) {
-        // The next header's sector is an exception: stray content there looks like damage.
+        // The only exception is the sector where the next batch would start. Stray content there
+        // looks like damage.
         assertThat(at).isLessThan(end + 512);
       }
     }
@@ -125,7 +129,8 @@ class WalDamageTest {
   void a_zeroed_sector_is_damage_if_a_later_batch_proves_it_was_durable() {
     Map<String, byte[]> files = someLog(true);
     int end = end(file(files, SEGMENT));
-    // Skip the last sector: it holds the mark, which has no acknowledged data.
+    // Skip the last sector. It holds no acknowledged data, only the mark, an empty batch that an
+    // idle log writes.
     for (int at = SegmentFormat.HEADER_BYTES; at + 512 < end; at += 512) {
       byte[] damaged = file(files, SEGMENT).clone();
       Arrays.fill(damaged, at, at + 512, (byte) 0);
@@ -143,7 +148,7 @@ class WalDamageTest {
   }
 
   @Test
-  void a_missing_store_file_or_a_missing_only_segment_is_refused() {
+  void a_log_that_lacks_its_store_file_or_its_only_segment_is_refused() {
     Map<String, byte[]> files = someLog(true);
     for (String name : files.keySet()) {
       Map<String, byte[]> rest = new HashMap<>(files);
@@ -156,8 +161,8 @@ class WalDamageTest {
   }
 
   /**
-   * A segment that counted as unused would be deleted, as a leftover of an interrupted log
-   * creation.
+   * If the store considered this segment unused, it would assume that the creation of the log was
+   * interrupted, and would delete the segment.
    */
   @Test
   void a_used_segment_is_kept_even_if_its_start_is_zeroed_and_the_store_file_is_missing() {

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Damages a log at random before its last batch, and again after the salvage. Each confirmed event
- * must be intact or reported as lost. Use {@code -Draft.damages=1000} for more rounds per log.
+ * Damages a log at random places other than its last batch, lets the store salvage the intact
+ * records, and then damages the log again. Each confirmed event must be intact or reported as lost.
+ * Use {@code -Draft.damages=1000} for more rounds per log.
  */
 @Tag("sweep")
 class WalDamagedSegmentsTest {
@@ -62,7 +63,7 @@ class WalDamagedSegmentsTest {
     Figures.write(
         "Damaged segments",
         Figures.line("events served", served),
-        Figures.line("events named as lost", lost),
+        Figures.line("events reported as lost", lost),
         Figures.line("logs rejected with a specific error", refused));
     assertThat(served).isGreaterThan(2 * LOGS * DAMAGES);
     assertThat(lost).isGreaterThan(2 * LOGS * DAMAGES);

@@ -21,7 +21,7 @@ class WalFullDiskTest {
   }
 
   @Test
-  void deletions_fail_while_their_reserve_is_used_up() {
+  void deletions_fail_while_the_space_reserved_for_them_is_used_up() {
     log.storage.limitSpace(0);
     int last = fill("a", 1);
     int deleted = 0;
@@ -45,7 +45,8 @@ class WalFullDiskTest {
   }
 
   /**
-   * With these long ids the opening batch fills half a segment, so the log asks for a larger one.
+   * The first batch of each segment lists all ids. With these long ids it fills half a segment, so
+   * the log asks for a larger segment.
    */
   @Test
   void the_prepared_segment_is_used_if_a_larger_one_cannot_be_created() {

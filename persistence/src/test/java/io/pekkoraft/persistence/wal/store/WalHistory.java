@@ -99,7 +99,7 @@ final class WalHistory {
 
   private void confirm(Request request, @Nullable Throwable failure) {
     if (failure instanceof WalFullException) {
-      requests.remove(request); // refused before anything of it was written
+      requests.remove(request); // refused before any part of it was written
       return;
     }
     boolean answered = failure == null || failure instanceof DuplicateSequenceNumberException;
@@ -121,8 +121,8 @@ final class WalHistory {
   }
 
   /**
-   * Records a restart. Recovered requests count as confirmed from now on, and all others are
-   * discarded.
+   * Records a restart. The requests that the recovered log contains count as confirmed from now on,
+   * and all others are discarded.
    */
   void restarted(SteppedStore opened) throws IOException {
     int taken = verify(opened, clock.getAsInt());
@@ -136,7 +136,10 @@ final class WalHistory {
     return after(requests).getOrDefault(id, new Model()).highest;
   }
 
-  /** Returns the number of requests that were confirmed before a crash point. */
+  /**
+   * Returns the number of requests that were confirmed before a crash point, which is a position in
+   * the trace of disk calls.
+   */
   int confirmedAt(int crashPoint) {
     return (int) requests.stream().filter(request -> request.confirmed <= crashPoint).count();
   }

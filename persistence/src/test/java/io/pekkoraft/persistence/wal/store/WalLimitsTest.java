@@ -37,7 +37,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void events_beyond_the_limit_are_not_serialized_before_there_is_room() {
+  void events_beyond_the_queue_limit_are_serialized_only_when_there_is_room() {
     LogFixture log = new LogFixture(new MemoryStorage(), queueing(10_000));
     List<LogFixture.Result> results = new ArrayList<>();
     List<Integer> serialized = new ArrayList<>();
@@ -92,9 +92,7 @@ class WalLimitsTest {
     for (int number = 1; refused < 4; number++) {
       assertThat(number).isLessThan(60);
       last = whenRoom(log, number);
-      assertThat(last.isDone())
-          .as("write %s, behind %s that were refused", number, refused)
-          .isTrue();
+      assertThat(last.isDone()).as("write %s, after %s refused writes", number, refused).isTrue();
       refused += last.succeeded() ? 0 : 1;
     }
     assertThat(last.failure()).isInstanceOf(WalFullException.class);
@@ -151,7 +149,7 @@ class WalLimitsTest {
   void the_total_size_of_one_write_is_limited() {
     LogFixture log = new LogFixture();
     EventRecord large = LogFixture.event("a", 1, "x".repeat(64 << 20));
-    List<EventRecord> events = Collections.nCopies(40, large); // a sum beyond 31 bits
+    List<EventRecord> events = Collections.nCopies(40, large); // total size overflows an int
     assertThatThrownBy(() -> log.store.write(events, new LogFixture.Result()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("bytes is too large for the write-ahead log");
@@ -201,7 +199,7 @@ class WalLimitsTest {
             },
             Runnable::run);
     runs.get(0).write("a", 1, "one");
-    assertThat(handle.reopen()).as("a sound store stays").isSameAs(runs.get(0).store);
+    assertThat(handle.reopen()).as("a healthy store is not replaced").isSameAs(runs.get(0).store);
 
     storage.failFlushAfter(0);
     assertThat(runs.get(0).write("a", 2, "two").succeeded()).isFalse();

@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The set of ids that have lost events survives restarts. */
+/**
+ * After damage, the log records which persistence ids may have lost events, in LOST records. Tests
+ * that this set of ids survives restarts.
+ */
 class WalLostTest {
   private static final String TEXT = "t".repeat(1000);
 
@@ -68,7 +71,10 @@ class WalLostTest {
     return number;
   }
 
-  /** Returns whether a non-recycled segment contains a batch. */
+  /**
+   * Returns whether a segment contains a batch. It works only for a segment that does not reuse an
+   * old file.
+   */
   private static boolean isUsed(LogFixture log, long segment) {
     byte[] bytes = log.storage.content().get(SegmentFormat.fileName(segment));
     return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
@@ -87,7 +93,8 @@ class WalLostTest {
   }
 
   /**
-   * The segment with the NEVER_USED record may be dropped before the segment with the LOST record.
+   * A NEVER_USED record declares that an id is new and so has lost nothing. Its segment may be
+   * dropped before the segment whose LOST record covers all unknown ids.
    */
   @Test
   void an_id_declared_as_new_stays_usable_after_segments_are_dropped() {
@@ -110,7 +117,10 @@ class WalLostTest {
     assertThat(reopened.write("new", 1, "x").failure()).isInstanceOf(EventsLostException.class);
   }
 
-  /** A damaged opening batch may have lost some of its LOST records. */
+  /**
+   * The opening batch of a segment repeats all LOST records. If it is damaged, some of them may be
+   * missing.
+   */
   @Test
   void only_an_intact_opening_batch_replaces_the_set_of_lost_ids() {
     LogFold fold = new LogFold(false);

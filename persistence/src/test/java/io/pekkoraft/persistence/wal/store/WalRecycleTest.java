@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests recycled segments, in which old content must not blur the difference between torn writes
- * and damage.
+ * Tests recycled segments, which reuse the file of a dropped segment (a spare). The old content of
+ * the file must not keep the log from telling torn writes from damage. To recognize that content,
+ * the segment stores a checksum of each old sector, called a stamp.
  */
 @Tag("slow")
 class WalRecycleTest {
@@ -80,7 +81,7 @@ class WalRecycleTest {
     }
     assertThat(recycled.log.storage.calls())
         .anyMatch(call -> call.matches("rename [0-9a-f]{16}\\.wal"))
-        .as("no file was deleted, and so none was made")
+        .as("no file was deleted, so the segments have reused old files")
         .noneMatch(call -> call.startsWith("delete"));
     List<String> events = recycled.log.replay("a");
     LogFixture reopened = LogFixture.reopened(recycled.files());
@@ -117,7 +118,8 @@ class WalRecycleTest {
 
   @ParameterizedTest
   @EnumSource
-  void any_sectors_of_the_last_batch_may_be_lost(Filling filling) throws IOException {
+  void a_last_batch_that_loses_any_of_its_sectors_is_discarded_and_not_reported_as_damage(
+      Filling filling) throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     for (int round = 0; round < 3; round++) {
       RecycledLog.Last last = recycled.writeLast();
@@ -155,7 +157,7 @@ class WalRecycleTest {
     return whole;
   }
 
-  /** Wiping a torn batch leaves zeros in the middle of the old content. */
+  /** Recovery wipes a torn batch, which leaves zeros in the middle of the file's old content. */
   @ParameterizedTest
   @EnumSource
   void a_torn_batch_is_tolerated_where_an_earlier_torn_batch_was_wiped(Filling filling)
@@ -163,7 +165,9 @@ class WalRecycleTest {
     RecycledLog recycled = RecycledLog.of(filling::text);
     RecycledLog.Last torn = recycled.writeLast();
     Map<String, byte[]> wiped = LogFixture.reopened(torn.withSectors(0b1011)).storage.durable();
-    assertThat(RecycledLog.end(wiped, torn.name())).as("a mark").isEqualTo(torn.at() + SECTOR);
+    assertThat(RecycledLog.end(wiped, torn.name()))
+        .as("the end, after the empty batch that recovery has written")
+        .isEqualTo(torn.at() + SECTOR);
 
     LogFixture log = LogFixture.reopened(wiped);
     String text = filling.text(recycled.highest());
@@ -203,14 +207,16 @@ class WalRecycleTest {
       flipped[100] ^= 4;
       reopened = LogFixture.reopened(last.withSector(i, flipped));
       if (reopened.store.lost().isEmpty()) {
-        assertThat(i).as("only the padding").isEqualTo(last.sectors() - 1);
+        assertThat(i)
+            .as("only a flip in the padding may go unnoticed")
+            .isEqualTo(last.sectors() - 1);
         assertThat(reopened.replay("a")).isEqualTo(recycled.log.replay("a"));
       }
     }
   }
 
   @Test
-  void a_corrupt_sector_directly_after_the_last_batch_is_damage() throws IOException {
+  void a_corrupt_sector_directly_after_the_last_batch_is_reported_as_damage() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     Map<String, byte[]> files = new HashMap<>(recycled.files());
     byte[] segment = RecycledLog.bytes(files, recycled.newest()).clone();
@@ -248,7 +254,7 @@ class WalRecycleTest {
     assertThat(wholeRecords(last.sector(last.without(), 2))).isEqualTo(inSector);
     assertThat(salvagedEvents(files, last.name()))
         .hasSizeGreaterThan(perBatch - 2 * inSector)
-        .as("none of the numbers that the old sector has")
+        .as("no sequence number comes from the old sector")
         .isSorted();
 
     assertThat(LogFixture.reopened(files).store.lost()).containsExactly("", "a");
@@ -341,7 +347,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void damaged_stamps_matter_only_in_the_newest_segment() throws IOException {
+  void damaged_stamps_are_reported_only_in_the_newest_segment() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     for (String name : recycled.segments()) {
       if (!SegmentFormat.isRecycled(RecycledLog.bytes(recycled.files(), name))) {
@@ -452,7 +458,8 @@ class WalRecycleTest {
     Set<String> compared = new HashSet<>();
     for (int i = 0; i < 150; i++) {
       if (i % 50 < 25) {
-        // A short write can fail at the end of a segment, where no later batch overwrites it.
+        // The failing write is short, so it may fit at the end of a segment, where no later batch
+        // overwrites its remains.
         recycled.log.storage.failWriteAfter(0);
         String text = filling.text(i).substring(0, 1000);
         assertThat(recycled.log.write("b", i + 1, text).succeeded()).isFalse();

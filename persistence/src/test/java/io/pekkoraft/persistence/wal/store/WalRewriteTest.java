@@ -17,14 +17,21 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests rewriting old segments concurrently with writes, deletions and replays. */
+/**
+ * A rewrite copies the live events of an old segment to the end of the log, one slice at a time, so
+ * that the segment can be dropped. Tests rewrites that run concurrently with writes, deletions and
+ * replays.
+ */
 @Tag("slow")
 class WalRewriteTest {
   private static final String TEXT = "x".repeat(900);
   private static final int WRITES = 160;
   private static final int KEPT = 5;
 
-  /** Frequent enough that every segment has a live event. */
+  /**
+   * The quiet id writes once per this many writes, which is often enough to leave a live event in
+   * every segment.
+   */
   private static final int QUIET_EVERY = 20;
 
   /** Returns settings whose rate limit pauses for minutes after each copied slice. */
@@ -42,7 +49,10 @@ class WalRewriteTest {
         0);
   }
 
-  /** Writes until the first slice of the first segment is copied; returns the last number. */
+  /**
+   * Writes until the first slice of the first segment is copied, and returns the last sequence
+   * number.
+   */
   private static int writeUntilCopying(LogFixture log) {
     int busy = 0;
     while (log.delays().stream().noneMatch(delay -> delay.toSeconds() > 100)) {
@@ -98,7 +108,9 @@ class WalRewriteTest {
         });
     assertThat(seen).hasSize(quiet).isSorted();
     assertThat(log.store.ended()).isNull();
-    assertThat(log.storage.list()).as("all was moved").doesNotContain(SegmentFormat.fileName(1));
+    assertThat(log.storage.list())
+        .as("all events were moved")
+        .doesNotContain(SegmentFormat.fileName(1));
   }
 
   private static LogFixture withSmallBatches(MemoryStorage storage) {
@@ -117,7 +129,10 @@ class WalRewriteTest {
             0));
   }
 
-  /** Returns whether a non-recycled segment contains a batch. */
+  /**
+   * Returns whether a segment contains a batch. It works only for a segment that does not reuse an
+   * old file.
+   */
   private static boolean isUsed(LogFixture log, long segment) {
     byte[] bytes = log.storage.content().get(SegmentFormat.fileName(segment));
     return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
@@ -127,7 +142,9 @@ class WalRewriteTest {
     log.write(id, log.store.highest(id) + 1, TEXT);
   }
 
-  /** The end of the last segment is reserved for deletions, so copies must not use it. */
+  /**
+   * The end of the last segment is reserved for deletions, so a rewrite must not copy events there.
+   */
   @Test
   void a_full_disk_postpones_a_rewrite() {
     LogFixture log = withSmallBatches(new MemoryStorage());
@@ -151,7 +168,7 @@ class WalRewriteTest {
     log.fireTimers();
     assertThat(results.get(59).failure()).isInstanceOf(WalFullException.class);
     assertThat(isUsed(log, 4)).isTrue();
-    assertThat(log.store.ended()).as("the store is sound").isNull();
+    assertThat(log.store.ended()).as("the store is still usable").isNull();
     assertThat(log.deleteTo("other", 1).succeeded()).isTrue();
     assertThat(log.storage.list()).contains(SegmentFormat.fileName(1));
 
@@ -182,7 +199,7 @@ class WalRewriteTest {
     LogFixture log = withSmallBatches(storage);
     log.run();
     log.fireTimers();
-    assertThat(log.store.ended()).as("the store is sound").isNull();
+    assertThat(log.store.ended()).as("the store is still usable").isNull();
     assertThat(storage.list()).contains(SegmentFormat.fileName(2));
 
     storage.limitSpace(Long.MAX_VALUE);

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A damaged log rejects the ids that may have lost events, and serves all others. */
+/**
+ * When a damaged log is opened, its intact records are salvaged. The log then rejects the
+ * persistence ids that may have lost events, and serves all others.
+ */
 class WalSalvageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
@@ -80,8 +83,8 @@ class WalSalvageTest {
   }
 
   /**
-   * A rejected event leaves a legitimate gap in an id's sequence numbers. The salvage must not
-   * assume that the lost record belongs in that gap.
+   * An id's sequence numbers can have a legitimate gap, for example where an event could not be
+   * serialized. The salvage must not assume that the lost record belongs in that gap.
    */
   @Test
   void a_lost_event_is_detected_even_if_another_id_has_a_gap() {
@@ -148,8 +151,8 @@ class WalSalvageTest {
   }
 
   /**
-   * In a large segment, the search for a later batch moves the read window away from the damaged
-   * header.
+   * A large segment does not fit into the read buffer. After the search for a later batch, the
+   * buffer therefore no longer holds the damaged header.
    */
   @ParameterizedTest
   @ValueSource(ints = {32 << 10, 4 << 20})
@@ -204,7 +207,7 @@ class WalSalvageTest {
   }
 
   @Test
-  void a_crash_during_the_replacement_loses_no_further_events() {
+  void a_crash_while_the_damaged_segment_is_replaced_loses_no_further_events() {
     Map<String, byte[]> files = damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2");
     for (int crash = 0; crash < 12; crash++) {
       MemoryStorage storage = MemoryStorage.of(files);

@@ -39,7 +39,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void the_log_spans_many_segments() {
+  void a_log_that_spans_many_segments_is_replayed_completely() {
     fill("a", 1, 200);
     assertThat(segments()).hasSizeGreaterThan(6);
     assertThat(log.replay("a")).hasSize(200);
@@ -87,7 +87,7 @@ class WalSegmentsTest {
         .isInstanceOf(WalFullException.class)
         .hasMessageContaining("free-space-reserve");
     assertThat(log.write("b", 1, TEXT).failure()).isInstanceOf(WalFullException.class);
-    assertThat(log.store.ended()).as("the store is sound").isNull();
+    assertThat(log.store.ended()).as("the store is still usable").isNull();
     assertThat(confirmed).isGreaterThan(15);
 
     assertThat(log.deleteTo("a", 5).succeeded()).isTrue();
@@ -204,7 +204,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void rewriting_respects_its_rate_limit() {
+  void copying_live_events_out_of_an_old_segment_respects_the_rate_limit() {
     log = new LogFixture(new MemoryStorage(), withBudget(1000));
     log.write("quiet", 1, "x".repeat(5000));
     log.write("quiet", 2, "y".repeat(800));
@@ -234,7 +234,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void dead_segments_are_deleted_and_the_highest_number_is_kept() {
+  void segments_without_live_events_are_deleted_and_the_highest_sequence_number_is_kept() {
     log.write("gone", 7, "x");
     log.deleteTo("gone", 7);
     fill("a", 1, 100);
@@ -251,7 +251,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_segment_is_dropped_in_the_log_before_its_file_is_deleted() {
+  void the_log_durably_records_the_drop_of_a_segment_before_it_deletes_the_file() {
     fill("a", 1, 60);
     log.storage.calls().clear();
     log.deleteTo("a", 60);
@@ -259,14 +259,16 @@ class WalSegmentsTest {
     List<String> calls = log.storage.calls();
     int spared = calls.indexOf("rename " + SegmentFormat.fileName(1) + ".tmp");
     int deletion = calls.indexOf("delete " + SegmentFormat.fileName(3));
-    assertThat(flushesBefore(spared)).as("flushes for the deletion and the drop").isGreaterThan(1);
+    assertThat(flushesBefore(spared))
+        .as("flushes for deleting the events and dropping the segment")
+        .isGreaterThan(1);
     assertThat(flushesBefore(deletion))
-        .as("flushes for the deletion and the drops")
+        .as("flushes for deleting the events and dropping the segments")
         .isGreaterThan(3);
   }
 
   @Test
-  void two_dropped_segments_are_kept_as_spares_and_recycled() {
+  void the_files_of_two_dropped_segments_are_kept_and_reused_for_new_segments() {
     fill("a", 1, 60);
     log.deleteTo("a", 60);
     assertThat(spares()).hasSize(2);
@@ -293,7 +295,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_quiet_group_does_not_pin_old_segments() {
+  void the_events_of_a_quiet_group_do_not_keep_old_segments_from_being_deleted() {
     log.write("quiet", 1, "still here");
     log.write("quiet", 2, "and this");
     for (int round = 0; round < 20; round++) {
@@ -309,7 +311,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_rewritten_event_keeps_its_tags() throws IOException {
+  void an_event_that_is_copied_to_a_newer_segment_keeps_its_tags() throws IOException {
     EventRecord quiet = LogFixture.event("quiet", 1, "still here").tagged(List.of("blue", "red"));
     log.store.write(List.of(quiet), new LogFixture.Result());
     for (int round = 0; round < 20; round++) {
@@ -326,7 +328,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_replay_pins_the_segments_that_it_reads() throws IOException {
+  void a_replay_keeps_the_segments_that_it_reads_from_being_deleted() throws IOException {
     fill("a", 1, 60);
     List<Long> read = new ArrayList<>();
     log.store.replay(
@@ -385,7 +387,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void an_oversized_opening_batch_gets_a_larger_segment() {
+  void a_segment_is_made_larger_if_the_list_of_ids_in_its_first_batch_does_not_fit() {
     for (int i = 0; i < 2000; i++) {
       log.submit("id-" + i, 1, "x");
     }

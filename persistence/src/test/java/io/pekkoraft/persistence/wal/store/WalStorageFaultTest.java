@@ -108,7 +108,7 @@ class WalStorageFaultTest {
         verify(failFlushThenIgnoreFlushes(nth), seed, "flush " + nth + " of workload " + seed);
       }
     }
-    print("a flush that fails once and lies then");
+    print("a flush that fails once, after which flushes falsely report success");
     assertThat(latched).isEqualTo(runs);
   }
 
@@ -120,7 +120,7 @@ class WalStorageFaultTest {
         verify(fail(NEED_SPACE, nth, permanently), 3, "call " + nth + ", for good: " + permanently);
       }
     }
-    print("no space left, at every call, once and for good");
+    print("no space left at each call in turn, both once and permanently");
   }
 
   @Test
@@ -130,7 +130,7 @@ class WalStorageFaultTest {
     for (int nth = 0; nth < calls; nth++) {
       verify(fail(all, nth, false), 4, "call " + nth);
     }
-    print("an error, at every call");
+    print("an error at each call in turn");
   }
 
   private void print(String what) {

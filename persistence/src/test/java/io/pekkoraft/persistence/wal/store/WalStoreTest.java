@@ -74,7 +74,7 @@ class WalStoreTest {
   }
 
   @Test
-  void writes_that_arrive_while_the_writer_yields_share_its_flush() {
+  void writes_that_arrive_while_the_writer_yields_before_a_flush_share_that_flush() {
     long before = log.store.counters().flushes();
     LogFixture.Result first = log.submit("a", 1, "one");
     log.stepWriter();
@@ -198,7 +198,7 @@ class WalStoreTest {
   }
 
   @Test
-  void replay_reads_more_events_than_it_holds_in_memory_at_a_time() {
+  void a_replay_returns_all_events_even_if_it_has_to_read_them_in_several_steps() {
     for (int i = 1; i <= 2000; i++) {
       log.submit("a", i, "x");
     }
@@ -246,7 +246,9 @@ class WalStoreTest {
         .isInstanceOf(WalFailedException.class)
         .hasMessageContaining("restart")
         .hasMessageContaining("injected: flush failed");
-    assertThat(log.replay("a")).as("what was durable before").containsExactly("1 x");
+    assertThat(log.replay("a"))
+        .as("the event that was durable before the failure")
+        .containsExactly("1 x");
     long flushes = log.store.counters().flushes();
     log.fireTimers();
     assertThat(log.store.counters().flushes()).isEqualTo(flushes);
@@ -288,7 +290,10 @@ class WalStoreTest {
     return reopened;
   }
 
-  /** Reopening closes the old store while other members may still be using it. */
+  /**
+   * The members of a process share one store. When a damaged store is reopened, the old instance is
+   * closed while other members may still be using it.
+   */
   @Test
   void a_store_closed_after_damage_reports_the_damage_to_late_writers_and_readers() {
     LogFixture damaged = damagedWhileOpen();
@@ -311,7 +316,7 @@ class WalStoreTest {
   }
 
   @Test
-  void an_idle_log_writes_one_mark() {
+  void an_idle_log_writes_one_empty_batch_as_a_mark() {
     log.write("a", 1, "x");
     long before = log.store.counters().flushes();
     log.fireTimers();

@@ -58,7 +58,10 @@ class WalTornBatchTest {
       return (end - at) / SECTOR;
     }
 
-    /** Returns the files with only those sectors of the batch whose bit is set in {@code kept}. */
+    /**
+     * Returns the files after a torn write: sector i of the batch is on disk only if bit i of
+     * {@code kept} is set.
+     */
     Map<String, byte[]> withSectors(long kept) {
       Map<String, byte[]> files = new HashMap<>(without);
       byte[] segment = segment(without).clone();
@@ -77,7 +80,7 @@ class WalTornBatchTest {
   }
 
   @Test
-  void the_last_batch_may_be_torn_at_any_byte() {
+  void a_last_batch_that_is_torn_at_any_byte_is_discarded() {
     String payload = "p".repeat(1200);
     LastBatch batch = LastBatch.of(payload);
     assertThat(batch.sectors()).isGreaterThanOrEqualTo(3);
@@ -93,7 +96,8 @@ class WalTornBatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"x", "\0"})
-  void any_sectors_of_the_last_batch_may_be_lost(String filling) {
+  void a_last_batch_that_loses_any_of_its_sectors_is_discarded_unless_they_held_only_zeros(
+      String filling) {
     String payload = filling.repeat(3000);
     LastBatch batch = LastBatch.of(payload);
     long all = (1L << batch.sectors()) - 1;
@@ -112,7 +116,8 @@ class WalTornBatchTest {
   @Test
   void a_torn_batch_is_wiped_so_that_its_remains_never_come_back() {
     LastBatch batch = LastBatch.of("p".repeat(3000));
-    // The torn sectors lie after the next batch, either with a gap or directly adjacent.
+    // If they were not wiped, the surviving sectors would follow the next batch that is written:
+    // after a gap in the first case, and directly in the second.
     for (long kept : new long[] {~1L & ~4L, ~1L}) {
       LogFixture first = LogFixture.reopened(batch.withSectors(kept));
       assertThat(first.write("a", 3, "another three").succeeded()).isTrue();
@@ -137,8 +142,9 @@ class WalTornBatchTest {
   }
 
   /**
-   * The process is killed between writing a seal and flushing it. Batches in the next segment imply
-   * that the seal was durable, so recovery has to flush it first.
+   * A seal is the empty batch that ends a segment. The process is killed between writing a seal and
+   * flushing it. A batch in the next segment implies that the seal was durable, so recovery has to
+   * flush the seal before it writes such a batch.
    */
   @Test
   void recovery_makes_an_unflushed_seal_durable() throws IOException {
@@ -166,7 +172,9 @@ class WalTornBatchTest {
     Map<String, byte[]> files = storage.durable();
     RecoveredWal read =
         WalRecovery.recoverOrSalvage(MemoryStorage.of(files), new OpeningProgress());
-    assertThat(Objects.requireNonNull(read).isSalvaged()).as("taken for damaged").isFalse();
+    assertThat(Objects.requireNonNull(read).isSalvaged())
+        .as("whether the log was treated as damaged")
+        .isFalse();
     assertThat(LogFixture.reopened(files).replay("a")).isEqualTo(confirmed);
   }
 

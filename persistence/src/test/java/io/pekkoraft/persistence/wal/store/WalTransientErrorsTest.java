@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class WalTransientErrorsTest {
   private static final String TEXT = "x".repeat(5_000);
 
-  /** The history creates, seals, copies, drops and recycles segments. */
+  /** The workload makes the log create, seal, copy, drop and recycle segments. */
   @Test
   void the_log_survives_the_lack_of_a_file_descriptor_at_any_point() {
     for (int opens = 0; ; opens++) {

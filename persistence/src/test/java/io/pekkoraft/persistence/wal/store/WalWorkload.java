@@ -8,8 +8,9 @@ import java.util.Random;
 
 /**
  * A random workload that covers all paths of the writer: small and large batches, multi-sector and
- * all-zero events, deletions, duplicates and idle marks. It also causes rollovers, rewrites,
- * dropped segments, a full copy-on-write disk and clean restarts.
+ * all-zero events, deletions, duplicates and the empty batches that an idle log writes. It also
+ * causes segment rollovers, the rewriting and dropping of old segments, a full copy-on-write disk
+ * and clean restarts.
  */
 final class WalWorkload {
   private static final List<String> IDS = List.of("a", "b", "quiet", "large");
