@@ -43,7 +43,7 @@ class WorkQueueTest {
     cluster.elapse(Duration.ofSeconds(61)); // virtual time, so the test does not wait
     assertThat(ask(cluster, quick, "take")).isEqualTo("mail");
 
-    quick.close(); // without this call, the session would last another five minutes
+    quick.close(); // if the worker crashed instead, its session would expire in five minutes
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(ask(cluster, slow, "take")).isEqualTo("mail");
     assertThat(ask(cluster, slow, "done mail")).isEqualTo("thanks");
