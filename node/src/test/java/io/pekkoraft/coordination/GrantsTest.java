@@ -18,7 +18,11 @@ import io.pekkoraft.coordination.TableProposal.Fate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the earliest time at which the leader revokes a grant. */
+/**
+ * Tests the earliest time at which the leader of the coordination group revokes a grant, which is a
+ * session's exclusive right to a name. A session renews its grants with pings, and the leader
+ * answers with pongs. A <em>chained</em> lease ends with the leader's own lease.
+ */
 class GrantsTest {
   private final CoordinationWorld world = new CoordinationWorld();
   private final Holding a = session("a");
@@ -105,7 +109,7 @@ class GrantsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // ends the leadership in place of the member
+  @SuppressWarnings("deprecation") // The test ends the leadership itself.
   void a_leader_without_a_valid_lease_sends_no_pongs() {
     world.now += 409;
     assertThat(world.ask(a)).isNotNull();
@@ -213,7 +217,7 @@ class GrantsTest {
     world.grants.leading(present, world.epoch, nanos(world.now));
     assertThat(world.ask(b)).isNull();
     world.tick();
-    assertThat(world.proposed).hasSize(1); // the no-op barrier
+    assertThat(world.proposed).hasSize(1); // a no-op that commits after earlier proposals
     assertThat(world.ask(b)).isNull();
     world.settle(Fate.NOT_DONE);
     assertThat(world.ask(b)).isNull();

@@ -25,7 +25,11 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a session handles pongs. */
+/**
+ * Tests how a session handles pongs, which are the leader's answers to its pings. A pong lists the
+ * session's grants: the names that it holds exclusively. The lease on an offered name is
+ * <em>chained</em>, which means that it ends with the leader's own lease.
+ */
 class HoldingTest {
   private static final Held X = new Held("x", 5, "", 0, false);
   private static final Held LEASE = new Held("l", 6, "me", nanos(2_000), false);
@@ -85,7 +89,9 @@ class HoldingTest {
     assertThat(holding.holds("x", 5, nanos(1_501))).isTrue();
   }
 
-  /** In the lost part of the log another session may have had the name, with a greater token. */
+  /**
+   * A recovery can lose log entries that gave the name to another session, with a greater token.
+   */
   @Test
   void a_lapsed_lease_is_not_resumed_by_a_recovered_group() {
     holding.offer("x");
@@ -210,7 +216,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_session_that_leaves_takes_nothing_new() {
+  void a_leaving_session_accepts_no_new_grants() {
     holding.offer("x");
     holding.leave();
     ping(1_000);
@@ -267,7 +273,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_refusal_from_before_the_request_is_ignored() {
+  void a_refusal_is_ignored_if_it_answers_a_ping_sent_before_the_request() {
     ping(900);
     holding.acquire("l", "me", nanos(2_444), nanos(1_000));
     assertThat(holding.onPong(refusal(1, 900), nanos(1_001))).isEmpty();

@@ -61,7 +61,7 @@ class CutRuleTest {
   }
 
   @Test
-  void a_split_of_fifty_nodes_expels_at_most_as_many_nodes_as_the_smaller_side_has() {
+  void when_fifty_nodes_split_the_rule_expels_no_more_nodes_than_the_smaller_side_has() {
     SplittableRandom random = new SplittableRandom(2);
     for (int round = 0; round < 20; round++) {
       List<Link> broken =
@@ -75,7 +75,7 @@ class CutRuleTest {
   }
 
   @Test
-  void a_witness_counts_only_if_the_leader_stays() {
+  void a_witness_counts_towards_the_majority_only_if_the_leader_is_not_expelled() {
     assertThat(besideWitness(link(1, 2), NodeId.of("n2"))).containsExactly(NODES.get(1));
     assertThat(besideWitness(link(1, 2), NodeId.of("n1"))).containsExactly(NODES.get(2));
     assertThat(besideWitness(link(1, 2), null)).isEmpty();

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests when nodes pause, stop and are expelled, with the short timeouts of {@link DowningWorld}.
+ * The {@link Arbiter} runs at the leader and answers each node's reports with a lease. It
+ * <em>serves</em> (gives leases to) only one Cluster, and calls the nodes of any other Cluster
+ * <em>foreign</em>. A <em>cut</em> is a broken link between two nodes.
  */
 class DowningRulesTest {
   private final DowningWorld world = new DowningWorld();
@@ -58,7 +61,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_new_leader_expels_a_dead_node_without_waiting_for_its_lease_again() {
+  void a_new_leader_expels_a_dead_node_without_restarting_the_wait_for_its_lease_to_end() {
     a.silent = true;
     world.hasMajority = false;
     world.elapse(600);
@@ -124,7 +127,7 @@ class DowningRulesTest {
 
     world.cluster("y").get(0).agent.resign(Expulsion.Cause.LEFT);
     world.elapse(1000);
-    assertThat(world.arbiter.takeExpulsions()).as("only the new one").hasSize(1);
+    assertThat(world.arbiter.takeExpulsions()).as("only the new expulsion is announced").hasSize(1);
   }
 
   @Test
@@ -214,7 +217,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_node_that_leaves_is_not_waited_for() {
+  void a_node_that_leaves_is_expelled_without_a_wait() {
     d.agent.resign(Expulsion.Cause.LEFT);
     world.elapse(200);
     assertThat(world.expulsions()).containsExactly("d LEFT");

@@ -15,9 +15,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the real arbiters and agents with the default times, on three voters and a fourth
- * node. Raft is modelled as one leader at a time, elected as early as its rules allow. A process of
- * release 0.3.0 uses that release's timeouts, and neither sends nor reads newer message fields.
+ * Simulates one fault in a Cluster of three voters and a fourth node. Each node runs a real {@link
+ * Arbiter} and {@link NodeAgent} with the default {@link DowningTimes}. Raft is modelled as one
+ * leader at a time, elected as early as Raft allows. A process of release 0.3.0 uses that release's
+ * timeouts, and neither sends nor reads newer message fields.
+ *
+ * <p>When a node's lease has ended, the arbiter waits before it expels the node. The <em>short
+ * wait</em> of about a second lets the node's message handlers finish. The <em>long wait</em> of
+ * about 45 s also lets a running node stop all its other work.
  */
 final class DowningRun {
   enum Kind {
@@ -29,7 +34,9 @@ final class DowningRun {
     LINK,
     /** A new process starts at the same address when the fault ends. */
     CRASH,
-    /** The victim shuts down and is removed, but its singleton works until the fault ends. */
+    /**
+     * The victim shuts down and is removed, but its singleton keeps running until the fault ends.
+     */
     LEAVE
   }
 
@@ -70,8 +77,8 @@ final class DowningRun {
   /**
    * @param isVictimSlow true if the victim's clock is slow and all others are fast; false for the
    *     reverse
-   * @param isDisorderly true if each message is delivered again one second later, which is about
-   *     the longest delay at which it can still have an effect
+   * @param isDisorderly true if each message is delivered again one second later. That is about the
+   *     longest delay at which a duplicate can still have an effect
    */
   DowningRun(
       Set<Integer> older,
@@ -92,7 +99,7 @@ final class DowningRun {
         .formatted(fault, changes, older, isVictimSlow, isDisorderly, now - BEGINS);
   }
 
-  /** Plays the run, and returns the first invariant that it breaks. */
+  /** Runs the simulation, and returns the first broken invariant, or null if there is none. */
   @Nullable String violation() {
     for (int machine = 0; machine < 4; machine++) {
       start(machine);
@@ -140,8 +147,9 @@ final class DowningRun {
   }
 
   /**
-   * Checks that no node may start a singleton during the removal margin. A node of 0.3.0 is exempt
-   * if the leader could run 0.3.0 too, because neither of them would know the margin.
+   * Checks that no node may start a singleton during the removal margin, which is the time for
+   * which a removed node may keep working. A node of release 0.3.0 is exempt if the leader could be
+   * on that release too, because 0.3.0 has no such margin.
    */
   private void checkSuccessors() {
     boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());
@@ -175,12 +183,14 @@ final class DowningRun {
     if (fault.kind() == Kind.CRASH) {
       require(roster.isExpelled(victim.id), "a restart at the same address has the short wait");
     } else if (fault.kind() == Kind.LEAVE) {
-      require(roster.isExpelled(victim.id) || !fault.refuses(), "evidence ends the margin");
+      require(
+          roster.isExpelled(victim.id) || !fault.refuses(),
+          "a refused connection ends the removal margin");
     } else if (fault.millis() <= patience && !fault.refuses()) {
       require(nodes.stream().allMatch(Node::isUnharmed), "a short fault costs nothing");
     }
     long harmed = nodes.stream().filter(node -> !node.isUnharmed()).count();
-    require(harmed <= 1, "one fault costs at most one node");
+    require(harmed <= 1, "one fault stops at most one node");
   }
 
   private void require(boolean holds, String invariant) {
@@ -194,7 +204,7 @@ final class DowningRun {
     nodes.forEach(node -> nodes.forEach(other -> node.agent.onMember(other.id)));
   }
 
-  @SuppressWarnings("deprecation") // ends the leadership in place of the member
+  @SuppressWarnings("deprecation") // The test ends the leadership itself.
   private void change(boolean isTransfer) {
     if (leadership != null) {
       leadership.end();
@@ -212,7 +222,10 @@ final class DowningRun {
     return now >= BEGINS && now < BEGINS + fault.millis();
   }
 
-  /** Advances time in heartbeat intervals around each event, and in longer steps otherwise. */
+  /**
+   * Advances time until {@code end}. A step is one heartbeat interval around each event, and longer
+   * otherwise.
+   */
   private void until(long end) {
     while (now < end && violation == null) {
       boolean isEventful =
@@ -223,7 +236,7 @@ final class DowningRun {
     }
   }
 
-  @SuppressWarnings("deprecation") // acknowledges in place of the member
+  @SuppressWarnings("deprecation") // The test acknowledges the heartbeats itself.
   private void step() {
     Node leading = nodes.get(leader);
     if (leadership == null && now >= electedAt) {
@@ -244,7 +257,7 @@ final class DowningRun {
           .tick(leadership, leading.clock(now))
           .forEach(one -> table.apply(++index, one.toBytes()));
     }
-    // The margin of 20 s is shorter on a fast clock.
+    // On a fast clock, the removal margin of 20 s ends early.
     if (nodes.get(fault.victim()).is(Kind.LEAVE) && now > BEGINS && now < BEGINS + 18_000) {
       checkSuccessors();
     }
@@ -315,7 +328,7 @@ final class DowningRun {
       return mayRun() && stops == 0;
     }
 
-    /** With the timeouts of 0.3.0, it is enough that the node has begun to stop. */
+    /** With the timeouts of 0.3.0, a node counts as stopped as soon as it has begun to stop. */
     boolean hasStopped() {
       return !hasWork && (!older.isEmpty() || !isStopping());
     }
@@ -341,7 +354,10 @@ final class DowningRun {
       }
     }
 
-    /** Delivers a verdict. A frozen node receives it as soon as the freeze ends. */
+    /**
+     * Delivers the arbiter's answer to a report. A frozen node receives it as soon as the freeze
+     * ends.
+     */
     void receive(Verdict verdict) {
       if (is(Kind.FREEZE)) {
         onTheWay.add(new Delivery(BEGINS + fault.millis(), () -> receive(verdict)));

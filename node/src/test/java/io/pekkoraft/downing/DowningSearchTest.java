@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tries every combination of one fault, its victim, up to two changes of the leader, both limits of
- * the clock drift, and delivery with or without late duplicates. {@link DowningRun} has the
- * invariants.
+ * Checks the downing invariants, which {@link DowningRun} defines, in every combination of these
+ * choices: the fault, its victim, up to two leader changes, a slow or a fast clock at the victim,
+ * and delivery with or without late duplicates.
  */
 @Tag("sweep")
 class DowningSearchTest {
@@ -34,7 +34,7 @@ class DowningSearchTest {
 
   /**
    * Returns the schedules of leader changes. A change happens at the start of the fault, just
-   * before the arbiter's short wait ends, or just before a paused node stops its work.
+   * before the leader may expel a crashed node, or just before a paused node stops its work.
    */
   private static List<List<Change>> changes() {
     List<List<Change>> all = new ArrayList<>(List.of(List.of()));
@@ -83,7 +83,7 @@ class DowningSearchTest {
   }
 
   @Test
-  void a_cut_in_one_direction() {
+  void the_invariants_hold_when_a_node_can_send_but_not_receive() {
     searchNew(Kind.DEAF, 1900, 22_000, 60_000);
   }
 
@@ -99,7 +99,7 @@ class DowningSearchTest {
   }
 
   @Test
-  void a_shutdown_while_a_singleton_keeps_running() {
+  void the_invariants_hold_when_a_singleton_outlasts_the_shutdown_of_its_node() {
     search(Set.of(), Kind.LEAVE, List.of(true), 6000);
     searchNew(Kind.LEAVE, 27_000);
     for (int older : VICTIMS) {

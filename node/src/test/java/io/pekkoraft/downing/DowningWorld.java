@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One arbiter and its nodes, with one clock and a log that commits at once. */
+/**
+ * Simulates one {@link Arbiter} and the nodes that report to it. They share one clock, and the log
+ * commits each command at once.
+ */
 final class DowningWorld implements ArbiterPort {
   static final long MILLI_IN_NANOS = 1_000_000;
   static final DowningTimes DEFAULTS = times(45_000, 1000, 20_000);
@@ -147,7 +150,7 @@ final class DowningWorld implements ArbiterPort {
   private DowningWorld(DowningTimes times) {
     this.times = times;
     arbiter = new Arbiter(times, this);
-    elapse(1700); // A new group grants nothing at first.
+    elapse(1700); // A new group grants no leases at first.
   }
 
   static DowningWorld withDefaults() {
@@ -224,14 +227,16 @@ final class DowningWorld implements ArbiterPort {
     return bytes.toByteArray();
   }
 
-  /** The old group stops, and a new epoch has a leader in the same instant. */
+  /**
+   * Restores the group from a backup. The old group stops, and the new epoch has a leader at once.
+   */
   void restore(byte[] backup) throws IOException {
     table.restore(new ByteArrayInputStream(backup));
     epoch++;
     elect();
   }
 
-  @SuppressWarnings("deprecation") // acknowledges and steps down in place of the member
+  @SuppressWarnings("deprecation") // The test acknowledges heartbeats and steps down itself.
   void elapse(long millis) {
     for (long passed = 0; passed < millis; passed += 50) {
       now += 50 * MILLI_IN_NANOS;

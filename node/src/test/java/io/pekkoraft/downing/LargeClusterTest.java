@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three voters in a Cluster of 50. */
+/** Tests expulsions in a Cluster of 50 nodes, three of which are voters. */
 @Tag("slow")
 class LargeClusterTest {
   private final DowningWorld world = new DowningWorld();

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes whose renewals come late or never, while Pekko's failure detector notices nothing. */
+/**
+ * Tests nodes whose lease renewals arrive late or never, while Pekko's failure detector notices
+ * nothing. A node sends a {@link Report} to the leader, whose answer, a {@link Verdict}, renews the
+ * lease.
+ */
 @Tag("slow")
 class LateRenewalsTest {
   private final DowningWorld world = new DowningWorld();
@@ -37,14 +41,14 @@ class LateRenewalsTest {
   }
 
   @Test
-  void a_node_that_is_heard_but_gets_no_answer_is_expelled() {
+  void a_node_is_expelled_if_its_reports_arrive_but_the_answers_are_lost() {
     delayVerdictsForTenMinutes(Long.MAX_VALUE);
     assertThat(d.agent.state()).isEqualTo(State.STOPPED);
     assertThat(world.expulsions()).containsExactly("d SILENT");
   }
 
   @Test
-  void a_second_election_after_an_outage_leaves_nodes_their_time_to_reconnect() {
+  void a_second_election_after_an_outage_does_not_shorten_the_time_to_reconnect() {
     world.hasMajority = false;
     world.elapse(60_000);
     d.silent = true;
@@ -139,7 +143,10 @@ class LateRenewalsTest {
     assertThat(expulsionsWithRareLeases(2, 8000, false)).isEmpty();
   }
 
-  /** The last of four nodes take turns to get one lease per gap, for three minutes. */
+  /**
+   * Runs four nodes for three minutes, and returns the expulsions. Each victim gets only one lease
+   * every {@code gapMillis}, and no two victims get theirs at the same time.
+   */
   private static List<String> expulsionsWithRareLeases(
       int victims, int gapMillis, boolean losesReports) {
     DowningWorld lossy = DowningWorld.withDefaults();
@@ -156,7 +163,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void the_timeout_for_a_first_lease_starts_at_admission() {
+  void the_timeout_for_a_first_lease_starts_when_the_node_is_admitted_to_the_cluster() {
     Node joining = world.cluster("x").get(0);
     joining.losesVerdicts = true;
     world.elapse(8000);

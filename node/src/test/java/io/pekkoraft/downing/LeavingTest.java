@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when other nodes may take over from a node that shuts down. The settings are the defaults,
- * so a node that is still busy gets a removal margin of 20 s.
+ * Tests when other nodes may take over from a node that shuts down. If the node is still busy when
+ * Pekko removes it, the others wait for the <em>removal margin</em>, which is 20 s with the default
+ * settings used here.
  */
 class LeavingTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -73,7 +74,7 @@ class LeavingTest {
   }
 
   @Test
-  void a_node_waits_for_the_margin_itself_if_the_leader_ignores_it() {
+  void a_node_enforces_the_removal_margin_itself_if_the_leader_does_not() {
     all.forEach(node -> node.isOlder = true);
     d.hasSingletons = true;
     leave();
@@ -82,7 +83,7 @@ class LeavingTest {
   }
 
   @Test
-  void a_busy_node_that_an_operator_downs_gets_the_short_wait() {
+  void a_busy_node_is_replaced_within_two_seconds_if_an_operator_downs_it() {
     d.hasSingletons = true;
     all.forEach(node -> node.agent.onDowned(d.id));
     assertThatSingletonsStartBetween(1500, 1800);
@@ -125,7 +126,7 @@ class LeavingTest {
   }
 
   @Test
-  void an_expulsion_for_a_cut_waits_for_the_nodes_last_handler() {
+  void a_node_with_a_broken_link_is_expelled_only_after_its_last_entity_has_stopped() {
     d.hasEntities = true;
     d.cutFrom.add(a.id);
     a.cutFrom.add(d.id);

@@ -44,7 +44,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_downed_node_stays_until_the_third_voter_is_back() {
+  void a_downed_voter_is_not_expelled_until_the_third_voter_is_back() {
     leave(c);
     a.agent.onDowned(b.id);
     world.elapse(10_000);
@@ -96,7 +96,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void the_witness_counts_although_a_remote_member_knows_no_leader() {
+  void the_witness_counts_towards_the_majority_although_a_remote_member_knows_no_leader() {
     e.groups = List.of(witnessed("d", "e", "a", "e"));
     d.groups = List.of(witnessed("d", "e", "a", null));
     cutForAMinute(d, e);
@@ -104,7 +104,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void the_witness_counts_although_the_arbiters_local_member_knows_no_leader() {
+  void the_witness_counts_towards_the_majority_although_a_local_member_knows_no_leader() {
     e.groups = List.of(witnessed("a", "e", "d", "e"));
     a.groups = List.of(witnessed("a", "e", "d", null));
     world.arbitersGroups = List.of(world.arbitersGroups.get(0), a.groups.get(0));
@@ -139,7 +139,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_node_that_leaves_is_not_kept() {
+  void a_node_that_leaves_is_expelled_even_if_a_group_needs_it() {
     leave(c);
     leave(b);
     assertThat(world.expulsions()).containsExactly("c LEFT", "b LEFT");

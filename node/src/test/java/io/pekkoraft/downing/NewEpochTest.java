@@ -12,9 +12,13 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The coordination group is restored, recovered or formed again while nodes keep running. */
+/**
+ * Tests what happens to running nodes when the coordination group is restored, recovered or formed
+ * again. A {@link Verdict} is a leader's answer to a node's request for a lease. A
+ * <em>leftover</em> group or leader belongs to an obsolete epoch, but still runs.
+ */
 class NewEpochTest {
-  /** The difference between an epoch and its successor. */
+  /** The amount by which a recovery increases the epoch number. */
   private static final long RECOVERY = 1L << 32;
 
   private final DowningWorld world = new DowningWorld();
@@ -89,7 +93,7 @@ class NewEpochTest {
   }
 
   @Test
-  void an_inherited_admission_gives_no_lease() throws IOException {
+  void a_node_admitted_only_in_the_old_epoch_gets_no_lease() throws IOException {
     ClusterNode late = new ClusterNode("y", 77);
     world.table.apply(1000, new Roster(world.table.view()).admit(late).toBytes());
     world.restore(world.backup());
@@ -218,7 +222,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_node_accepts_no_more_leases_once_it_learns_that_its_epoch_was_replaced() {
+  void a_node_accepts_no_more_leases_once_it_learns_of_a_newer_epoch() {
     a.memberEpoch = world.epoch;
 
     answerFrom(world.epoch + RECOVERY, a);

@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The voters are outside the Cluster, and some nodes can still send but receive nothing. */
+/**
+ * Tests which nodes are expelled when some nodes can still send but receive nothing. The voters are
+ * outside the Cluster.
+ */
 @Tag("slow")
 class OneWayCutTest {
   private DowningWorld world = new DowningWorld();
@@ -25,7 +28,7 @@ class OneWayCutTest {
   }
 
   @Test
-  void a_running_node_is_not_expelled_in_favor_of_one_that_has_long_been_paused() {
+  void a_running_node_is_not_expelled_in_favor_of_one_that_has_been_paused_for_a_long_time() {
     world = new DowningWorld(20_000);
     List<Node> nodes = world.cluster("x", "y");
     assertThatSendersSurviveCut(nodes.subList(1, 2), nodes.subList(0, 1));

@@ -20,7 +20,9 @@ class OrdinaryTroubleTest {
   private final Node d = all.get(3);
   private final Node e = all.get(4);
 
-  /** When its Cluster extension shuts down, Pekko announces that all members are removed. */
+  /**
+   * When a node's Cluster extension shuts down, Pekko tells that node that all members are removed.
+   */
   @Test
   void a_node_that_shuts_down_slowly_causes_no_other_expulsion() {
     a.isStopping = true;
@@ -32,7 +34,10 @@ class OrdinaryTroubleTest {
     assertThat(world.expulsions()).containsExactly("a LEFT");
   }
 
-  /** After a pause, a node's failure detector suspects all others until their next heartbeats. */
+  /**
+   * After a freeze, a node's failure detector suspects all other nodes until their next heartbeats
+   * arrive.
+   */
   @Test
   void a_short_freeze_during_an_outage_of_the_group_ends_no_process() {
     world.hasMajority = false;
@@ -47,7 +52,7 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void two_freezes_in_a_row_are_not_mistaken_for_a_cut() {
+  void two_freezes_in_a_row_are_not_mistaken_for_a_broken_link() {
     for (int millis : List.of(6000, 21_000)) {
       e.isFrozen = true;
       world.elapse(millis);

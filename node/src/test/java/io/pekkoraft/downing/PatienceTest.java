@@ -11,7 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests when nodes pause, stop, terminate and are expelled, with the default settings. */
+/**
+ * Tests when nodes pause, stop, terminate and are expelled, with the default settings. Each node
+ * sends reports to the leader, whose answer, a {@link Verdict}, renews the node lease. Before the
+ * leader expels a node, it <em>bars</em> it: the node gets no more leases. A <em>cut</em> is a
+ * broken link between two nodes.
+ */
 class PatienceTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
@@ -82,7 +87,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_crashed_or_replaced_process_is_expelled_after_the_short_wait() {
+  void a_crashed_or_replaced_process_is_expelled_within_two_seconds() {
     d.silent = true;
     d.sign = Sign.REFUSES;
     e.silent = true;
@@ -111,7 +116,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_cluster_that_restarts_at_new_addresses_waits_for_eleven_seconds() {
+  void a_cluster_that_restarts_at_new_addresses_gets_leases_after_eleven_seconds() {
     all.forEach(node -> node.silent = true);
     world.elect();
     List<Node> restarted = world.cluster("x", "y");
@@ -176,7 +181,7 @@ class PatienceTest {
     List.of(a, d).forEach(by -> e.agent.onQuarantinedBy(by.id));
     world.hasMajority = false;
     world.elapse(2000);
-    d.agent.endIfShutOut(voters, address -> false); // It has only paused.
+    d.agent.endIfShutOut(voters, address -> false); // Node d has paused, but not yet stopped.
     world.elapse(60_000);
     d.agent.endIfShutOut(voters, "b"::equals);
     e.agent.endIfShutOut(voters, address -> false);
@@ -212,9 +217,11 @@ class PatienceTest {
   }
 
   @Test
-  void nodes_use_the_old_timeouts_while_a_member_of_0_3_0_could_lead() {
+  void nodes_use_the_old_timeouts_while_a_member_on_release_0_3_0_could_lead() {
     e.isOlder = true;
-    assertThat(isPatient()).as("that node has no member").isTrue();
+    assertThat(isPatient())
+        .as("the old timeouts are not needed, because that node has no member")
+        .isTrue();
     a.isOlder = true;
     assertThat(isPatient()).isFalse();
     d.isFrozen = true;

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which failure timers survive elections and pauses of the leader, with the default settings.
+ * Tests whether the timers that lead to an expulsion keep running across elections and leader
+ * pauses, with the default settings. A <em>cut</em> is a broken link between two nodes.
  */
 @Tag("slow")
 class RememberedSilenceTest {
@@ -87,7 +88,7 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_needed_node_with_a_broken_link_is_not_expelled_when_briefly_silent_after_an_election() {
+  void a_brief_silence_after_an_election_does_not_expel_a_needed_voter_with_a_broken_link() {
     List<Node> all = world.cluster("x", "y");
     all.forEach(node -> node.groups = DowningWorld.group("x", "y"));
     cut(all.get(0), all.get(1));

@@ -54,7 +54,7 @@ class RestlessLeaderTest {
   }
 
   @Test
-  void a_partial_cut_ends_although_the_leader_pauses_now_and_then() {
+  void a_broken_link_leads_to_an_expulsion_although_the_leader_pauses_now_and_then() {
     d.cutFrom.add(e.id);
     for (int i = 0; i < 20; i++) {
       world.elapse(15_000);

@@ -6,12 +6,15 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The voters a, b and c restart into a second Cluster, while nodes without a member run on. */
+/**
+ * Tests which Cluster survives when the voters a, b and c restart and form a second Cluster, while
+ * the nodes without a Raft member keep running in the first one.
+ */
 class SecondClustersTest {
   private final DowningWorld world = DowningWorld.withDefaults();
 
   @Test
-  void a_smaller_cluster_without_voters_yields_to_that_of_the_voters() {
+  void a_cluster_without_voters_is_expelled_if_the_cluster_of_the_voters_is_larger() {
     Node survivor = world.cluster("s").get(0);
     List<Node> second = world.cluster("a", "b", "c", "x");
     world.elapse(19_000);
@@ -23,7 +26,7 @@ class SecondClustersTest {
   }
 
   @Test
-  void a_survivor_that_misses_the_decision_has_stopped_before_the_others_start() {
+  void an_old_node_that_misses_its_expulsion_stops_before_the_second_cluster_starts_work() {
     Node survivor = world.cluster("s").get(0);
     List<Node> second = world.cluster("a", "b");
     world.elapse(19_000);
@@ -37,7 +40,7 @@ class SecondClustersTest {
   }
 
   @Test
-  void a_cluster_that_is_not_smaller_keeps_working_and_the_voters_wait() {
+  void the_voters_wait_while_the_first_cluster_is_at_least_as_large_as_theirs() {
     List<Node> survivors = world.cluster("s", "t", "u", "v");
     List<Node> second = world.cluster("a", "b", "c", "x");
     world.elapse(30_000);
@@ -49,7 +52,7 @@ class SecondClustersTest {
   }
 
   @Test
-  void voters_in_separate_clusters_do_not_count_together() {
+  void voters_in_separate_clusters_do_not_displace_the_first_cluster() {
     Node survivor = world.cluster("s").get(0);
     world.cluster("a", "x");
     world.cluster("b");

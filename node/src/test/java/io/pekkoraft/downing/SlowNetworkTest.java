@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All round trips take longer than the leader's own lease lasts, but no message is lost. */
+/**
+ * Tests node leases on a slow network. Every round trip takes longer than the leader's own lease
+ * lasts, but no message is lost.
+ */
 @Tag("slow")
 class SlowNetworkTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -80,7 +83,7 @@ class SlowNetworkTest {
   }
 
   @Test
-  void a_node_in_a_shutdown_does_not_wait_for_the_network() {
+  void a_node_that_is_shutting_down_stops_without_waiting_for_the_slow_network() {
     slowDown(2000);
     d.isShuttingDown = true;
     world.elapse(3000);

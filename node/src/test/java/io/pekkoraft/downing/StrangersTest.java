@@ -6,7 +6,10 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that join the Cluster and stay reachable, but whose reports never reach the arbiter. */
+/**
+ * Tests nodes that join the Cluster and stay reachable, but whose requests for a lease never reach
+ * the {@link Arbiter}.
+ */
 class StrangersTest {
   private final DowningWorld world = DowningWorld.withDefaults();
 
@@ -29,7 +32,7 @@ class StrangersTest {
   }
 
   @Test
-  void a_process_with_a_member_may_take_long_to_start() {
+  void a_process_with_a_raft_member_is_not_expelled_if_it_starts_slowly() {
     join(world.cluster("a", "b", "d"), "c");
     world.elapse(50_000);
     assertThat(world.expulsions()).isEmpty();
@@ -52,7 +55,7 @@ class StrangersTest {
   }
 
   @Test
-  void the_time_without_a_leader_does_not_count() {
+  void the_time_without_a_leader_does_not_count_towards_an_expulsion() {
     join(world.cluster("a", "b"), "x");
     world.elapse(10_000);
     world.hasMajority = false;

@@ -6,7 +6,10 @@ import io.pekkoraft.machine.CheckedState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how often a continuously changing state is checked. */
+/**
+ * Tests how often {@link CheckSchedule} checks that a continuously changing state survives being
+ * written to a snapshot and read back.
+ */
 class CheckScheduleTest {
   private static final long MILLI = 1_000_000;
 

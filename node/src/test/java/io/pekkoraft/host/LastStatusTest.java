@@ -40,7 +40,7 @@ class LastStatusTest {
 
   @Test
   void an_unresponsive_member_is_not_ready_and_counts_as_failed_after_30_seconds() {
-    seconds = 1_000; // time without a status request does not count
+    seconds = 1_000; // the 30 seconds start only at the first unanswered status request
     assertThat(health().ready()).isFalse();
     assertThat(health().alive()).isTrue();
     seconds += 29;

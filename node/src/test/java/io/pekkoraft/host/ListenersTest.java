@@ -65,7 +65,7 @@ class ListenersTest {
   }
 
   @Test
-  void losing_and_finding_the_same_leader_publishes_both_changes() {
+  void both_changes_are_published_when_a_member_loses_its_leader_and_finds_it_again() {
     listeners.leaderKnown(A, 1);
     Runnable unused = listeners.add(heard::add);
     listeners.roleChanged(Role.FOLLOWER, Role.PRE_CANDIDATE, 1, "");

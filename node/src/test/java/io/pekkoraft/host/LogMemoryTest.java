@@ -47,7 +47,7 @@ class LogMemoryTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 32 << 20, 1L << 40})
-  void the_default_total_guarantees_eight_groups_their_full_limit(long own) {
+  void by_default_eight_groups_can_each_use_all_of_their_retained_log_bytes(long own) {
     LogMemory memory = LogMemory.from(config("retained-log-bytes = " + own));
     List<LogMemory.Share> shares = Stream.generate(memory::open).limit(8).toList();
     for (LogMemory.Share share : shares) {

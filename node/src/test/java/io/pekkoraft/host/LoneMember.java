@@ -40,7 +40,10 @@ abstract class LoneMember {
   @TempDir Path temp;
   @Nullable ActorSystem<Void> started;
 
-  /** The clock with which the member times its state machine. Only a test advances it. */
+  /**
+   * The clock with which the member measures how long its state machine takes. Only a test advances
+   * it.
+   */
   final AtomicLong applyingNanos = new AtomicLong();
 
   ActorSystem<Void> start() {
@@ -78,8 +81,9 @@ abstract class LoneMember {
   }
 
   /**
-   * Returns the real time, except when the member times its state machine. Otherwise a pause on a
-   * busy host could permanently move a quick state machine to its own thread.
+   * Returns the real time, or {@link #applyingNanos} when the member measures how long its state
+   * machine takes. With the real time, a pause on a busy host could make a quick state machine look
+   * slow, and the member would permanently move it to a separate thread.
    */
   private long nanos() {
     boolean measuresApplying =

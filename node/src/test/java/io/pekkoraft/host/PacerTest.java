@@ -11,6 +11,9 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests {@link Pacer}, which lets many members take turns at one kind of work, such as elections.
+ */
 class PacerTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -68,7 +71,7 @@ class PacerTest {
   }
 
   @Test
-  void a_member_does_not_wait_when_the_queue_is_idle() {
+  void a_member_gets_its_turn_at_once_if_no_other_member_is_waiting() {
     Turn turn = members(100).get(0);
     assertThat(turn.take()).isTrue();
 

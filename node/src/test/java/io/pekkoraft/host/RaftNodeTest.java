@@ -206,7 +206,7 @@ class RaftNodeTest extends LoneMember {
     assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Committed.class);
   }
 
-  /** Captures its sum, and delays writing it until the test opens the latch. */
+  /** Captures its sum for a snapshot, and delays writing it until the test opens the latch. */
   private static final class Capturing extends Sum {
     private final CountDownLatch mayWrite = new CountDownLatch(1);
 
@@ -242,7 +242,7 @@ class RaftNodeTest extends LoneMember {
     private volatile Runnable afterCommit = () -> {};
   }
 
-  /** Keeps its sum in a database, and counts what it applies. */
+  /** Keeps its sum in a database, and counts the commands that it applies. */
   private static final class StoredSum extends Sum implements DurableState {
     private final Database database;
     private int applied;
@@ -355,7 +355,10 @@ class RaftNodeTest extends LoneMember {
                 assertThat(ByteBuffer.wrap(committed.result()).getLong()).isEqualTo(expected));
   }
 
-  /** Declares itself quick, and records which thread applied the last command. */
+  /**
+   * A <em>quick</em> state machine: it declares that it applies commands quickly, so the member may
+   * run it on the member's own thread. It records which thread applied the last command.
+   */
   private static class QuickSum extends Sum {
     volatile boolean onThreadOfItsOwn;
 
@@ -442,7 +445,7 @@ class RaftNodeTest extends LoneMember {
             .until(() -> answer.isDone() || writes.getCount() == 0);
       }
       CompletableFuture<Outcome> waits = group.propose(new byte[1], TIMEOUT).toCompletableFuture();
-      Waiting.await("all is committed")
+      Waiting.await("every entry is committed")
           .until(
               () -> group.status().toCompletableFuture().join(),
               status -> status.commitIndex() >= status.lastIndex());
@@ -572,7 +575,7 @@ class RaftNodeTest extends LoneMember {
                     }
                   }));
       ActorSystem<Void> system = Objects.requireNonNull(started);
-      for (int thread = 0; thread < 1024; thread++) { // more than the application's threads
+      for (int thread = 0; thread < 1024; thread++) { // enough to block every thread of the pool
         system.executionContext().execute(() -> awaitUninterruptibly(go));
       }
       Outcome outcome =
@@ -629,7 +632,7 @@ class RaftNodeTest extends LoneMember {
   void a_duplicate_start_releases_its_resources_and_does_not_affect_the_running_member() {
     ActorSystem<Void> system = start();
     RaftGroup running = led(node(system, new Sum(), "snapshots"));
-    for (int attempt = 0; attempt < 2; attempt++) { // the retry needs the directory to be released
+    for (int attempt = 0; attempt < 2; attempt++) { // the second attempt needs a free directory
       assertThatThrownBy(() -> node(system, new Sum(), "other"))
           .isInstanceOf(InvalidActorNameException.class);
     }
@@ -639,7 +642,7 @@ class RaftNodeTest extends LoneMember {
         .isInstanceOf(Outcome.Committed.class);
   }
 
-  /** A directory that can be locked but not listed. */
+  /** Provides a directory that can be locked but not listed. */
   public static final class Unreadable implements StorageProvider {
     @Override
     public Storage open(Path directory) throws IOException {

@@ -66,7 +66,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void throttling_resumes_without_a_backlog_when_the_longest_suspension_ends() {
+  void throttling_resumes_after_the_longest_suspension_and_ignores_bytes_written_meanwhile() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.hurry(SECOND / 2);

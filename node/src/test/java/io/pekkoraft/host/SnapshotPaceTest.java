@@ -82,7 +82,7 @@ class SnapshotPaceTest extends LoneMember {
     Waiting.await("the expected state of the snapshot").until(condition);
   }
 
-  /** Returns whether throttling is suspended even under load. */
+  /** Simulates load, and returns true if throttling is suspended despite that load. */
   private static boolean isUnthrottled(ActorSystem<?> system) {
     long now = System.nanoTime();
     Host.of(system).snapshotBudget().load(now);

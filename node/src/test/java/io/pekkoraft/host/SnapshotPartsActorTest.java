@@ -69,7 +69,9 @@ class SnapshotPartsActorTest {
     files.close();
   }
 
-  /** Returns another member's descriptor, whose file name is irrelevant to the receiver. */
+  /**
+   * Returns the descriptor of another member's snapshot. The receiver ignores the file name in it.
+   */
   private static SnapshotDescriptor snapshot(long index) throws GeneralSecurityException {
     Configuration members =
         new Configuration(List.of(new Member(NodeId.of("a"), 7, "pekko://test")));
@@ -128,7 +130,9 @@ class SnapshotPartsActorTest {
         .hasMessageContainingAll(
             directory.toString(), (1L << 62) + " more are needed", "Free some");
     parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
-    assertThat(node.hasMessages()).as("an answer before the pause is over").isFalse();
+    assertThat(node.hasMessages())
+        .as("an answer before the delay after the refusal is over")
+        .isFalse();
 
     parts.run((SnapshotPartsActor.Command) ((Effect.Scheduled<?>) parts.getEffect()).message());
     assertThat(node.getAllReceived())
@@ -137,9 +141,7 @@ class SnapshotPartsActorTest {
     assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 
-  /**
-   * A resumed transfer starts with the first part, whose reply gives the offset to continue from.
-   */
+  /** A resumed transfer sends the first part again. The reply gives the offset to continue from. */
   @Test
   void a_duplicate_part_is_stored_once() throws GeneralSecurityException {
     SnapshotDescriptor snapshot = snapshot(5);
@@ -150,7 +152,7 @@ class SnapshotPartsActorTest {
   }
 
   @Test
-  void a_file_list_snapshot_is_received_again_if_one_of_its_files_is_missing(@TempDir Path other)
+  void a_snapshot_made_of_files_is_received_again_if_one_of_them_is_missing(@TempDir Path other)
       throws Exception {
     try (SnapshotFiles source = SnapshotFiles.open(DirectoryStorage.open(other))) {
       SnapshotFile list =

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs random mixes of quick and stuck tasks in a simulated pool. Time is counted in checks of the
- * pool.
+ * Runs random mixes of quick and stuck tasks in a simulated pool. The unit of time is the interval
+ * at which {@link SpareThreads} checks the pool.
  */
 class SpareThreadsPropertyTest {
   private static final int BUSY_CHECKS = 200;
@@ -74,7 +74,7 @@ class SpareThreadsPropertyTest {
   }
 
   @Test
-  void a_pool_grows_only_while_it_is_blocked_and_returns_to_its_size() {
+  void a_pool_grows_only_while_it_is_blocked_and_then_returns_to_its_original_size() {
     for (int seed = 1; seed <= 200; seed++) {
       play(seed);
     }
@@ -111,7 +111,7 @@ class SpareThreadsPropertyTest {
               now - lastEnd < SpareThreads.PATIENCE ? before : before + pool.getQueue().size());
       if (!isLimited) {
         assertThat(now - lastProgress)
-            .as("seed %d: checks for which tasks have waited in vain", seed)
+            .as("seed %d: number of checks without progress while tasks were waiting", seed)
             .isLessThanOrEqualTo(SpareThreads.PATIENCE + 1);
       }
     }

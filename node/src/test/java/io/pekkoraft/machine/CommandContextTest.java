@@ -176,7 +176,7 @@ class CommandContextTest {
 
   @Test
   void a_timer_started_without_a_timestamp_does_not_fire_early() {
-    tick(10); // the last timestamp for an hour
+    tick(10); // no other entry has a timestamp for the next hour
     plain("start a 60");
     command(SessionEntry.UNKNOWN, "start b 50");
     machine.calls.clear();
@@ -184,7 +184,7 @@ class CommandContextTest {
     state = roundTrip(state);
     tick(3610);
     assertCalls();
-    assertThat(state.dueNanos()).isEqualTo(3615 * SECOND); // a tenth of what is left
+    assertThat(state.dueNanos()).isEqualTo(3615 * SECOND); // a tenth of the 50 s that remain
     tick(3670);
     assertCalls("5 at 3670 s: timer b", "5 at 3670 s: timer a");
   }

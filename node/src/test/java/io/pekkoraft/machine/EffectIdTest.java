@@ -74,7 +74,7 @@ class EffectIdTest {
   }
 
   @Test
-  void an_effect_that_may_have_run_keeps_its_id_when_the_epoch_is_recorded() {
+  void an_effect_that_may_have_run_keeps_its_id_when_the_log_records_the_epoch() {
     mail();
     mail();
     append(new SessionRequest.NameEpoch(2, 0xa));

@@ -64,7 +64,7 @@ class KeyLimitTest {
     return new UUID(0, number).toString();
   }
 
-  /** Returns how many further keys of 36 bytes are admitted. */
+  /** Adds keys of 36 bytes until the table refuses one, and returns how many it admitted. */
   private int fill() {
     int admitted = 0;
     while (keyed(uuid(index)) instanceof Outcome.Committed) {
@@ -104,7 +104,7 @@ class KeyLimitTest {
   void the_default_limit_admits_900_keys_a_second_and_bounds_their_real_heap_usage() {
     long before = usedHeap();
     int atFirst = fill();
-    assertThat(atFirst).as("as in 0.3.0").isEqualTo(156_797);
+    assertThat(atFirst).as("as many keys as in release 0.3.0").isEqualTo(156_797);
 
     ask(new SessionRequest.LimitKeys(KeyRoom.FIRST_LIMIT_BYTES));
 

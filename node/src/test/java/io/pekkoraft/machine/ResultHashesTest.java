@@ -7,7 +7,10 @@ import io.pekkoraft.message.NodeCommand;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how members detect divergence by comparing hashes of results. */
+/**
+ * Tests how members detect that their states have diverged, by comparing hashes of their commands'
+ * results.
+ */
 class ResultHashesTest {
   private static final NodeId LEADER = NodeId.of("a");
   private static final int NO_DIFFERENCE = 0;
@@ -49,7 +52,7 @@ class ResultHashesTest {
   }
 
   @Test
-  void a_restored_state_has_comparable_hashes_within_two_blocks() {
+  void after_a_restore_hashes_are_comparable_again_within_two_blocks_of_entries() {
     for (int restored : new int[] {1, 700, 1023, 1024, 1025, 2048}) {
       ResultHashes leader = from(0);
       ResultHashes follower = from(restored);

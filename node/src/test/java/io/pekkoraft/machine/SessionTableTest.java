@@ -95,7 +95,7 @@ class SessionTableTest {
   }
 
   @Test
-  void an_acknowledged_command_is_rejected_instead_of_applied_again() {
+  void a_command_whose_answer_was_acknowledged_is_rejected_instead_of_applied_again() {
     long session = open(10);
     command(session, 1, 1, "x");
     command(session, 2, 2, "y");
@@ -124,7 +124,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_session_that_is_renewed_to_the_end_of_another_can_still_be_closed() {
+  void a_session_can_be_closed_after_a_renewal_gives_it_the_same_expiry_time_as_another() {
     long longer = open(10);
     long shorter = open(5);
     second = 3;
@@ -224,7 +224,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_full_session_admits_its_oldest_unanswered_command_once_an_epoch_is_recorded() {
+  void a_full_session_admits_its_oldest_unanswered_command_after_the_log_records_the_epoch() {
     long session = open(10);
     for (int number = 2; number <= 5; number++) {
       committed(
@@ -243,7 +243,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_table_that_is_full_of_keys_has_bounded_room_for_sessions() {
+  void a_table_that_is_full_of_keys_still_has_a_limited_reserve_for_sessions() {
     long holder = open(10);
     for (int key = 0; table.sessions().bytes() < SessionTable.MAX_BYTES; key++) {
       committed(answeredWithOneMebibyte(new SessionRequest.Keyed("k" + key, SECOND, new byte[0])));
@@ -302,7 +302,7 @@ class SessionTableTest {
   }
 
   @Test
-  void varying_results_never_cause_a_rejection_and_use_bounded_memory() {
+  void results_that_vary_between_members_use_bounded_memory_and_never_cause_a_rejection() {
     Varying machine = new Varying(4 << 20);
     Function<Integer, SessionRequest> key =
         number -> new SessionRequest.Keyed("k" + number, SECOND, new byte[0]);

@@ -71,7 +71,7 @@ class WitnessTest {
   }
 
   @Test
-  void a_witness_never_starts_an_election_even_on_request() {
+  void a_witness_never_starts_an_election_even_if_the_leader_asks_it_to() {
     RoleUnderTest node = witness();
     for (int i = 0; i < 5; i++) {
       node.elapse(3_000);
@@ -163,8 +163,8 @@ class WitnessTest {
   }
 
   /**
-   * If the leader read entries that it cannot send yet, it would read them again in an endless
-   * loop.
+   * The leader must not load entries that it cannot send yet, or it would load them again in an
+   * endless loop.
    */
   @Test
   void entries_are_read_from_disk_for_a_witness_only_when_they_can_be_sent() {
@@ -176,7 +176,7 @@ class WitnessTest {
     RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
     List.of(B, D, E, C).forEach(follower -> accept(leader, follower));
     takeSnapshot(leader, 4);
-    // While d fetches that snapshot, the log above it stays on disk.
+    // While d fetches that snapshot, the entries after the snapshot stay on disk.
     leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
 
     // The witness waits for b, which is slow. The entries that both need are evicted from memory.
@@ -200,7 +200,9 @@ class WitnessTest {
     leader.deliver(new NodeCommand.SnapshotTaken(index, "snapshot-" + index, 10, "hash"));
   }
 
-  /** Acknowledges the leader's probe, which carries its first entry, at index 5. */
+  /**
+   * Acknowledges the leader's first append, which carries the first entry of its term, at index 5.
+   */
   private static void answerProbe(RoleUnderTest leader, NodeId follower) {
     AppendEntries probe = leader.lastTo(follower, AppendEntries.class);
     leader.from(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RefusalTest {
   @Test
-  void an_ended_session_is_recognized_by_the_phrase_of_earlier_releases() {
+  void an_ended_session_is_recognized_from_the_message_that_earlier_releases_send() {
     Outcome released =
         new Outcome.Rejected(
             "session 7 is over: it was closed, or not used for its time to live; open another");
@@ -42,7 +42,7 @@ class RefusalTest {
   }
 
   @Test
-  void an_indeterminate_outcome_is_unanswered_even_if_its_reason_quotes_another_cause() {
+  void an_indeterminate_outcome_counts_as_unanswered_even_if_its_text_quotes_another_cause() {
     String quoted = ((Outcome.Rejected) Refusal.SESSION_CLOSED).reason();
 
     assertThat(Refusal.of(new Outcome.Indeterminate("lost; asked again: " + quoted)))

@@ -102,7 +102,7 @@ class FatalErrorTest {
     ActorSystem<Void> system = system();
     try {
       RaftGroup group = start(system, quick);
-      Waiting.await("a command is applied on its thread")
+      Waiting.await("a command is applied on the expected thread")
           .until(() -> isAppliedOnItsThread(propose(group, new byte[0]), quick));
       assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Indeterminate.class);
       system.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -112,7 +112,10 @@ class FatalErrorTest {
     }
   }
 
-  /** A quick state machine runs on the member's thread, but only once its own actor is idle. */
+  /**
+   * Returns true if the command was applied on the expected thread. A quick state machine runs on
+   * the member's thread, but only after the state machine's own actor has become idle.
+   */
   private static boolean isAppliedOnItsThread(Outcome outcome, boolean quick) {
     return outcome instanceof Outcome.Committed done
         && new String(done.result(), UTF_8).contains("state-machine") != quick;

@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that Artery delivers the largest messages that pass the startup check of the size settings.
+ * Tests that Artery delivers the largest messages that the size settings allow. A check at startup
+ * limits those settings.
  */
 @Tag("slow")
 class FramesTest {
@@ -185,7 +186,9 @@ class FramesTest {
         .toList();
   }
 
-  /** Each entry is a request that the receiver had forwarded. */
+  /**
+   * Builds an append in which every entry is marked as a request that the receiver has forwarded.
+   */
   private static AppendEntries append(int count, int bytes) {
     long term = 1L << 61;
     long index = 1L << 61;

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class NodeObserversTest {
 
-  /** An event that the combined observer does not forward would not even be logged. */
+  /**
+   * If {@link ObserverPair} did not forward an event to its two observers, the event would not even
+   * be logged.
+   */
   @Test
   void the_combined_observer_overrides_every_method() throws NoSuchMethodException {
     Class<?> both = ObserverPair.class;

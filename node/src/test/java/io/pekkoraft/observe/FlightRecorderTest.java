@@ -60,7 +60,7 @@ class FlightRecorderTest {
   }
 
   @Test
-  void a_resignation_is_recorded_by_the_name_that_released_tools_know() {
+  void a_resignation_is_recorded_under_a_message_name_that_tools_of_earlier_releases_know() {
     var unused = addMembers(1);
 
     recorder.sent(new Envelope(HEADER, new Resignation(8)));

@@ -69,7 +69,7 @@ class LoggingObserverTest {
   }
 
   @Test
-  void a_reason_cannot_forge_a_line() {
+  void a_line_break_in_a_failure_reason_is_escaped_so_that_it_cannot_forge_a_log_line() {
     assertThat(logged(new IllegalStateException("key\nforged")).get(0).getFormattedMessage())
         .contains("key\\u000aforged");
   }
@@ -83,7 +83,7 @@ class LoggingObserverTest {
   }
 
   @Test
-  void only_the_first_term_after_a_restore_mentions_it() {
+  void only_the_first_election_after_a_restore_is_logged_with_a_note_about_the_restore() {
     assertThat(election(GroupIdentity.TERMS + 1)).contains("restored");
     assertThat(election(1) + election(GroupIdentity.TERMS + 2)).doesNotContain("restored");
   }

@@ -22,7 +22,9 @@ import scala.Option;
 import scala.Some;
 import scala.math.Ordering;
 
-/** Tests which differences between a state and its copy are reported, and their descriptions. */
+/**
+ * Tests which differences between a state and its copy are reported, and how they are described.
+ */
 class CopyComparisonTest {
   private record Box(Object item) {}
 
@@ -63,7 +65,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_lost_order_is_found_although_the_copy_is_equal() {
+  void a_lost_iteration_order_is_reported_although_the_copy_is_equal() {
     Set<Integer> linked = new LinkedHashSet<>(List.of(2, 1));
     assertThat(found(linked, new HashSet<>(linked))).contains("loses its order");
     assertThat(found(Collections.unmodifiableSet(linked), Set.of(1, 2))).contains("its order");
@@ -170,7 +172,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_linked_copy_of_a_sorted_map_is_reported_only_if_the_map_changes_in_place() {
+  void a_sorted_map_copied_as_a_linked_hash_map_is_reported_only_if_it_changes_in_place() {
     Map<Integer, Integer> sorted = new TreeMap<>(Map.of(2, 0));
     assertThat(found(sorted, new LinkedHashMap<>(sorted))).contains("does not sort");
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 class ReplicatedFormatTest {
   private static final ActorTestKit PEKKO = ActorTestKit.create();
 
-  /** Pekko's serializer 18 for longs, an empty manifest, and the number. */
+  /**
+   * An encoded long: the id of Pekko's serializer for longs (18), an empty manifest, and the
+   * number.
+   */
   private static final String ZERO = "12000000 00 0000000000000000";
 
   private static final String FIVE = "12000000 00 0500000000000000";

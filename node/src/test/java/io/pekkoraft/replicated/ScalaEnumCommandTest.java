@@ -11,7 +11,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import scala.Product;
 
-/** Uses classes of the shape that Scala 3 gives an enum. {@code bin/release} tests a real one. */
+/**
+ * Tests commands that are cases of a Scala 3 enum, using Java classes of the same shape. {@code
+ * bin/release} tests a real Scala enum.
+ */
 class ScalaEnumCommandTest {
   private static final Switch ON = new Switch() {};
   private static final Switch OFF = new Switch() {};
@@ -36,13 +39,13 @@ class ScalaEnumCommandTest {
   }
 
   @Test
-  void a_case_that_comes_back_as_another_instance_is_refused() {
+  void an_enum_case_is_refused_if_it_is_deserialized_as_another_instance() {
     assertThatThrownBy(() -> writer.write(OFF))
         .hasMessageContainingAll("another instance", "case class or case object");
   }
 
   @Test
-  void a_case_that_comes_back_as_itself_is_accepted() {
+  void an_enum_case_is_accepted_if_it_is_deserialized_as_the_same_instance() {
     assertThat(writer.write(ON)).isNotEmpty();
   }
 

@@ -80,7 +80,10 @@ class ElectionTest {
     assertThat(node.kind()).isEqualTo(expected);
   }
 
-  /** A rival that gets no replies, or reaches no majority, would keep asking for ever. */
+  /**
+   * A rival that gets no replies, or reaches no majority, keeps asking for pre-votes for ever. A
+   * member that always yielded to it would never be elected.
+   */
   @Test
   void a_member_does_not_give_way_again_to_a_rival_that_has_not_won() {
     RoleUnderTest node =
@@ -155,7 +158,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_long_recovery_shortens_the_first_election_timeout() {
+  void a_long_log_recovery_at_startup_shortens_the_first_election_timeout() {
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
     node.elapse(5_000);
     RoleUnderTest.recovered(node, 5, terms(1));
@@ -286,7 +289,7 @@ class ElectionTest {
   // --- votes
 
   @Test
-  void a_vote_is_refused_until_the_candidate_has_answered_the_stale_disk_check() {
+  void a_vote_is_refused_until_the_candidate_has_answered_the_voters_check_for_a_stale_disk() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(2_000);
     node.from(B, new VoteRequest(6, AHEAD, 0));
@@ -304,7 +307,7 @@ class ElectionTest {
     node.elapse(2_000);
     node.from(B, new VoteRequest(6, AHEAD, 0));
     assertThat(node.sentOf(VoteReply.class)).isEmpty();
-    node.from(C, new VoteRequest(7, AHEAD, 0)); // the vote of term 6 is obsolete before it was sent
+    node.from(C, new VoteRequest(7, AHEAD, 0)); // makes the unsent vote of term 6 obsolete
     node.persistAll();
 
     assertThat(node.sentTo(B, VoteReply.class)).isEmpty();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 class FeatureTest {
   private final RoleUnderTest leader = RoleUnderTest.leader(1);
 
-  /** Lets follower B report a differing result, and returns the hashes in its next heartbeat. */
+  /**
+   * Lets follower B report a result hash that differs from the leader's. Returns the result hashes
+   * in the leader's next heartbeat to B.
+   */
   private List<Integer> resultsSentTo(long bootId, long features) {
     Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_BOOT_ID, features);
     leader.deliver(
@@ -41,7 +44,7 @@ class FeatureTest {
   }
 
   @Test
-  void a_member_of_an_earlier_release_gets_chained_hashes_instead_of_single_ones() {
+  void a_member_of_an_earlier_release_gets_cumulative_hashes_instead_of_one_per_result() {
     leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
 
     assertThat(resultsSentTo(100, Feature.ALL)).containsExactly(7);

@@ -87,7 +87,7 @@ class ForwardingTest {
     node.restart(B, 777);
     node.from(B, FORWARD);
     node.restart(B, 100);
-    node.from(B, FORWARD); // the duplicate of the first
+    node.from(B, FORWARD); // a duplicate of the first request
 
     assertThat(node.state().log().lastIndex()).isEqualTo(before + 2);
   }

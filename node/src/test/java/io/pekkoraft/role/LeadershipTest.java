@@ -122,7 +122,10 @@ public class LeadershipTest {
     assertThat(leadership(leader).quorumSentNanos()).isEqualTo(sent);
   }
 
-  /** The duplicate process has made no promise, and could vote for another candidate. */
+  /**
+   * A second process with the same node id is not bound by the first one's leader stickiness, so it
+   * could vote for another candidate.
+   */
   @Test
   void a_member_with_a_duplicate_process_no_longer_counts_for_the_lease() {
     RoleUnderTest leader = leading();

@@ -164,7 +164,7 @@ class MessageChecksTest {
     assertThat(failed.ports.writes).isEmpty();
   }
 
-  // --- stickiness before term
+  // --- leader stickiness is checked before the term
 
   @Test
   void a_vote_request_does_not_change_the_term_while_leader_stickiness_applies() {
@@ -193,7 +193,7 @@ class MessageChecksTest {
     node.from(C, new VoteRequest(8, new LogPosition(9, 9), 0));
     assertThat(node.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
 
-    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b is the last leader
+    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b was the last leader
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(8, VoteVerdict.GRANT));
   }

@@ -145,7 +145,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_command_that_is_too_large_is_refused_everywhere() {
+  void a_command_that_is_too_large_is_refused_by_followers_and_by_the_leader() {
     RoleUnderTest node = RoleUnderTest.follower(1);
     node.from(B, new Heartbeat(1, 0, 0, 0));
     assertThat(propose(node, 70_000).outcomes).containsExactly(new Outcome.TooLarge(1 << 16));
@@ -200,7 +200,7 @@ public class OutcomeTest {
 
   @Test
   void a_request_whose_entry_is_replaced_completes_once_as_indeterminate() {
-    RoleUnderTest leader = ReplicationTest.caughtUp(); // term 2, log 1 2
+    RoleUnderTest leader = ReplicationTest.caughtUp(); // leads term 2; entries of terms 1 and 2
     Request request = propose(leader, 1);
     leader.from(C, new AppendEntries(3, slice(terms(1, 3, 3), 1, 1), 0, 0, 0));
     assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);

@@ -28,8 +28,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports that record a member's calls and do nothing else. The clock moves only when a test advances
- * it. The test kit's version cannot be used here, because the test kit depends on this module.
+ * An implementation of {@link NodePorts} that records a member's calls and does nothing else. The
+ * clock moves only when a test advances it. The test kit's implementation cannot be used here,
+ * because the test kit depends on this module.
  */
 public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;
@@ -185,7 +186,8 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void restore(SnapshotDescriptor snapshot) {
     if (leadership != null) {
-      throw new IllegalStateException("others may read this state: " + leadership);
+      throw new IllegalStateException(
+          "a snapshot is restored while the leader's lease still allows reads: " + leadership);
     }
     restored.add(snapshot);
   }

@@ -44,9 +44,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Drives member {@code a} of a group one message at a time, with a heartbeat interval of 100 ms and
- * an election timeout of 1000 ms. The test kit's NodeUnderTest cannot be used here, because the
- * test kit depends on this module. These tests also inspect the role, send it signals, and fire
- * timers that are not armed.
+ * an election timeout of 1000 ms. The test kit's {@code NodeUnderTest} cannot be used here, because
+ * the test kit depends on this module. Besides, the tests that use this class need to inspect the
+ * role, send it signals, and fire timers that are not armed.
  */
 public final class RoleUnderTest {
   public static final NodeId A = NodeId.of("a");
@@ -104,11 +104,14 @@ public final class RoleUnderTest {
   public RoleUnderTest recover(List<LogBatch> batches) {
     Founded founded = new Founded(GROUP, A, 1, configuration);
     deliver(new NodeCommand.Recovered(new RecoveredLog(founded, null, batches, false)));
-    forgetSent(); // drops the greetings of the stale disk check
+    forgetSent(); // drops the messages that begin the stale disk check
     return this;
   }
 
-  /** Completes the stale disk check, with peers that know of no earlier run. */
+  /**
+   * Completes the stale disk check, in which a member that has just started asks its peers what it
+   * had acknowledged before. Here every peer answers that it knows of no acknowledgement.
+   */
   public void greeted() {
     for (Member member : configuration.voters()) {
       if (!member.id().equals(A)) {
@@ -124,7 +127,9 @@ public final class RoleUnderTest {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log).win().persistAll();
   }
 
-  /** Times out and wins the election. The write of the no-op entry is left pending. */
+  /**
+   * Lets the member time out and win the election. The write of the no-op entry is left pending.
+   */
   public RoleUnderTest win() {
     elapse(2_000);
     fire(Timeout.ELECTION);
@@ -251,7 +256,10 @@ public final class RoleUnderTest {
     return requests.get(requests.size() - 1);
   }
 
-  /** Returns the last outcome of a forwarded request that was sent to the member. */
+  /**
+   * Returns the last outcome that was sent to {@code member} in reply to a request that it had
+   * forwarded.
+   */
   public Outcome lastOutcomeTo(NodeId member) {
     List<Answered> outcomes = lastTo(member, ForwardReply.class).outcomes();
     return outcomes.get(outcomes.size() - 1).outcome();

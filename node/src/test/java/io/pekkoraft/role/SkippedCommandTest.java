@@ -25,7 +25,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the state is rebuilt when an already applied command is skipped. */
+/**
+ * Tests that the state is rolled back and rebuilt when a {@code SKIP} entry tells the members to
+ * skip a command that they have already applied.
+ */
 class SkippedCommandTest {
 
   private static void skip(RoleUnderTest leader, long index) {
@@ -75,7 +78,7 @@ class SkippedCommandTest {
     assertThat(leadership(leader).term()).isEqualTo(2);
   }
 
-  // --- a follower whose entry 4 skips the first of three commands
+  // --- a follower with three commands, and a fourth entry that skips the first command
 
   private static final LogEntry[] LOG = skippingTheFirst(terms(1, 1, 1));
 
@@ -174,7 +177,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_member_whose_store_is_full_rejects_the_skip_of_that_command() {
+  void a_command_that_failed_because_the_store_was_full_cannot_be_skipped() {
     for (RoleUnderTest node : List.of(applying(), leadingWithCommand())) {
       assertThat(skipAfter(new StoreFull(), node))
           .singleElement()
@@ -186,7 +189,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_command_that_may_itself_fill_the_disk_can_be_skipped() {
+  void a_command_can_be_skipped_if_it_may_have_filled_the_disk_itself() {
     RoleUnderTest leader = leadingWithCommand();
     assertThat(skipAfter(new IOException("No space left on device"), leader)).isEmpty();
     assertThat(leader.state().log().skips()).hasSize(1);

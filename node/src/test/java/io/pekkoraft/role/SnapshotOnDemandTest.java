@@ -27,7 +27,9 @@ class SnapshotOnDemandTest {
             withState, null, 0, snapshot -> answers.add(snapshot.index()), answers::add));
   }
 
-  /** Makes the member the leader, and reports this entry as applied. */
+  /**
+   * Makes the member the leader if necessary, and reports the entry at {@code index} as applied.
+   */
   private void apply(long index) {
     if (node.state().commitIndex() == 0) {
       node.win().persistAll();

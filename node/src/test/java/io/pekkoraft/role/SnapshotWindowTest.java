@@ -58,7 +58,7 @@ class SnapshotWindowTest {
 
   private final Deque<InstallSnapshot> inFlight = new ArrayDeque<>();
 
-  /** Elects a leader whose log starts after entry 4. The log of b ends at entry 1. */
+  /** Elects a leader whose log starts after entry 4. The log of follower b ends at entry 1. */
   @BeforeEach
   void lead() {
     leader.features = 0; // otherwise b would be told to fetch the snapshot
@@ -114,7 +114,7 @@ class SnapshotWindowTest {
     openWindow();
     List<InstallSnapshot> sent = List.copyOf(inFlight);
     long has = sent.get(0).offset();
-    answer(sent.get(1), has); // the first was lost
+    answer(sent.get(1), has); // the first part was lost
     assertThat(parts()).first().isEqualTo(has);
     answer(sent.get(2), has); // reports the same gap again
     assertThat(parts()).isEmpty();

@@ -45,7 +45,10 @@ class AppendRuleTest {
         .isLessThanOrEqualTo(LongStream.of(follower).distinct().count() + 2);
   }
 
-  /** The search needs one probe per conflicting term, rather than one per entry. */
+  /**
+   * The leader's search for the last matching entry needs one probe per conflicting term, rather
+   * than one per entry.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void the_search_takes_at_most_one_round_trip_per_conflicting_term_plus_two(long seed) {
@@ -80,7 +83,10 @@ class AppendRuleTest {
     return longer;
   }
 
-  /** Runs the search, with the leader's side modelled on {@code Replication.onAppendReply}. */
+  /**
+   * Runs the search for the last matching entry, with the leader's side modelled on {@code
+   * Replication.onAppendReply}.
+   */
   private static long roundTripsUntilEqual(NodeState leader, NodeState follower) {
     long previous = leader.log().lastIndex() - 1;
     for (long trips = 1; trips < 1_000; trips++) {
@@ -167,7 +173,7 @@ class AppendRuleTest {
     for (int previous = 0; previous <= 4; previous++) {
       for (int last = previous; last <= 5; last++) {
         assertThat(AppendRule.decide(snapshotAt4(), slice(leaders, previous, last)))
-            .as("after %d to %d", previous, last)
+            .as("the entries after index %d, up to %d", previous, last)
             .isEqualTo(new Accept(0, last == 5 ? leaders.subList(4, 5) : List.of()));
       }
     }

@@ -21,9 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the autopilot's decisions. In the tables, {@code abc+d} means the voters a, b and c with
+ * Tests the decisions of the autopilot, which replaces or removes lost members and moves the
+ * leadership to preferred members. In the tables, {@code abc+d} means the voters a, b and c with
  * the learner d. Member {@code a} is the leader, and {@code W} is a witness. Unless a row says
- * otherwise, each member has been stable for an hour.
+ * otherwise, each member has been <em>stable</em> (reachable and caught up) for an hour.
  */
 class AutopilotRuleTest {
   private static final long SECOND = 1_000_000_000;
@@ -198,7 +199,7 @@ class AutopilotRuleTest {
         "xc | abc   | c-1       | -    | 'x is preferred, but does not vote; c is preferred, but"
             + " does not answer'",
       })
-  void a_preferred_member_leads_once_it_is_steady(
+  void a_preferred_member_leads_once_it_is_stable(
       String preferred, String members, @Nullable String seen, String wanted, String why) {
     AutopilotSettings settings =
         new AutopilotSettings(
@@ -266,7 +267,7 @@ class AutopilotRuleTest {
   }
 
   @Test
-  void a_lost_member_is_replaced_first_and_nothing_else_happens_meanwhile() {
+  void a_lost_member_is_replaced_before_the_leadership_moves_to_a_preferred_member() {
     AutopilotSettings settings =
         new AutopilotSettings(
             Duration.ofSeconds(60),

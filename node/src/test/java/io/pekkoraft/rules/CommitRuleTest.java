@@ -16,8 +16,8 @@ class CommitRuleTest {
   }
 
   /**
-   * In Figure 8 (c) of the Raft paper, entry 2 is on a majority, but it can still be overwritten,
-   * as in (d).
+   * In Figure 8 (c) of the Raft paper, entry 2 is stored on a majority, but it can still be
+   * overwritten, as in (d).
    */
   @Test
   void an_entry_of_an_earlier_term_is_not_committed_by_counting() {

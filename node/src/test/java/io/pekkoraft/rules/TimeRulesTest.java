@@ -16,7 +16,7 @@ class TimeRulesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1_000, 5_000, Long.MAX_VALUE - 500, Long.MIN_VALUE})
-  void no_vote_is_granted_until_the_promise_to_the_leader_has_expired(long until) {
+  void no_vote_is_granted_to_another_candidate_until_leader_stickiness_has_expired(long until) {
     long others = until - 500;
     assertThat(StickinessRule.permits(B, A, until, others, until - 1)).isFalse();
     assertThat(StickinessRule.permits(B, A, until, others, until)).isTrue();
@@ -48,7 +48,8 @@ class TimeRulesTest {
   }
 
   /**
-   * In the worst case, the leader's clock is slow and the voter's is fast, each by the full bound.
+   * In the worst case, the leader's clock is slow and the voter's is fast, each by the maximum
+   * drift.
    */
   @Test
   void the_lease_allows_for_the_drift_of_both_clocks() {

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates processes that apply the rule until none proposes a move. Each process sees only its
- * own groups.
+ * Tests {@link SpreadRule}, which spreads the leaders of many groups evenly over the processes.
+ * Simulated processes apply the rule until none of them proposes to move a leadership. Each process
+ * sees only its own groups.
  */
 @Tag("sweep")
 class SpreadRuleTest {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftLogTest {
 
   /**
-   * Appends, truncates, unloads and drops entries at random. The seed selects small or large
-   * batches, and entries with payloads or without, as on a witness.
+   * Appends, truncates, unloads and drops entries at random. The seed decides whether the batches
+   * are small or large, and whether the entries lack their payloads, as they do on a witness.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -81,7 +81,7 @@ class RaftLogTest {
   }
 
   @Test
-  void commands_of_sessions_are_packed_but_entries_that_the_protocol_reads_stay_loaded() {
+  void session_commands_are_stored_compactly_but_protocol_entries_keep_their_payload_in_memory() {
     RaftLog log = new RaftLog();
     List<LogEntry> model = new ArrayList<>();
     int control = 2 * LogPage.PLACES + 9;

@@ -20,7 +20,10 @@ public final class States {
     return new Configuration(members);
   }
 
-  /** Returns entries with these terms, starting at index 1. Equal terms give equal entries. */
+  /**
+   * Returns entries with these terms, starting at index 1. Two calls with the same terms return
+   * equal entries.
+   */
   public static List<LogEntry> log(long... terms) {
     List<LogEntry> entries = new ArrayList<>();
     long hash = ChainHash.EMPTY;

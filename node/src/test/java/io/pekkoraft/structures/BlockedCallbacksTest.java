@@ -20,13 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Tests holders whose callbacks block. It uses real threads, because the simulation has only one.
+ * Tests lock holders whose callbacks block. The tests use real threads, because the simulation has
+ * only one thread.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BlockedCallbacksTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Enables direct completion, which must not affect the callbacks of holders. */
+  /**
+   * Enables {@code direct-completion}, which lets the library's own threads complete futures. That
+   * setting must not affect the callbacks of lock holders.
+   */
   private final ActorTestKit kit =
       ActorTestKit.create(
           ConfigFactory.parseString("pekko-raft.direct-completion = on")

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Tests the lock rules of version 2, and that version 1 is unchanged. */
+/**
+ * Tests the rules for locks in version 2 of the structures' state machine, and that version 1 keeps
+ * its old rules.
+ */
 class ClaimsTest {
   private final Log log = new Log();
 
@@ -50,7 +53,7 @@ class ClaimsTest {
   }
 
   @Test
-  void version_1_takes_the_last_number_of_permits_and_the_last_time_to_live() {
+  void version_1_uses_the_permits_and_the_time_to_live_of_the_latest_request() {
     acquire("a", 60, 0);
     acquire("a", 1, 0);
     assertThat(log.acquire(2, "b", 3, SECOND).status()).isEqualTo(Status.HELD);
@@ -72,7 +75,10 @@ class ClaimsTest {
     assertThat(status("a")).isEqualTo(Status.HELD);
   }
 
-  /** Members of the first release may still apply the same log. */
+  /**
+   * Members that run the first release do not know this command, and may still apply the same log.
+   * All members must therefore refuse it in the same way.
+   */
   @Test
   void version_1_refuses_a_release_with_a_token_as_an_unknown_command() {
     long token = acquire("a", 60, 0).numbers().get(0);

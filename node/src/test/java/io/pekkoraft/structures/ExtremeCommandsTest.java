@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that no command can stop a member. Such a command would stop all members, and would stop
- * them again after each restart.
+ * Tests that no command to the structures can stop a member. A command that stopped one member
+ * would stop them all, and would stop them again after each restart.
  */
 @Tag("slow")
 class ExtremeCommandsTest {
@@ -58,7 +58,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void a_failed_step_returns_a_value_only_if_it_has_one_condition_and_a_session() {
+  void a_failed_update_returns_a_value_only_if_it_has_one_condition_and_a_session() {
     Log log = withLargeKey(2);
     assertThat(log.apply(7, Layout.command(failsOn("large", 100))).length).isLessThan(2_000);
     assertThat(log.apply(0, Layout.command(failsOn("large", 1))).length).isLessThan(100);
@@ -69,7 +69,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void a_failed_step_returns_up_to_16_mib_of_values_in_version_1() {
+  void a_failed_update_returns_up_to_16_mib_of_values_in_version_1() {
     Log log = withLargeKey(1);
     assertThat(log.apply(0, failsOn("large", 16)).items())
         .hasSize(16)
@@ -80,7 +80,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void the_answer_to_a_command_names_only_the_first_holders() {
+  void the_answer_to_a_command_lists_only_the_first_ten_holders_of_a_semaphore() {
     Log log = new Log().inVersion(2);
     for (int i = 0; i < 100; i++) {
       log.acquire(0, "owner " + i, 100, SECOND);

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests {@link ForgottenChanges}, which records for each map how far its changes have been dropped
+ * from the history that watchers read.
+ */
 class ForgottenChangesTest {
   private final ForgottenChanges forgotten = new ForgottenChanges();
 
   @Test
-  void a_dropped_change_concerns_its_own_map_only() {
+  void a_dropped_change_affects_only_its_own_map() {
     forgotten.dropped("quiet/a", 3);
     forgotten.dropped("busy/a/b", 9);
     assertThat(forgotten.isNoneAfter("quiet/", 2)).isFalse();

@@ -18,7 +18,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A fake log that applies commands to the structures immediately. The test controls its time. */
+/**
+ * A fake log that applies commands to the structures immediately. The test controls the log's
+ * clock.
+ */
 final class Log implements CommandContext {
   static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -51,7 +54,10 @@ final class Log implements CommandContext {
     return time;
   }
 
-  /** Returns the version of an enclosing state machine, which the structures must ignore. */
+  /**
+   * Returns the version of a state machine that embeds the structures. The structures must ignore
+   * it, because they have their own version.
+   */
   @Override
   public int version() {
     return 7;
@@ -110,7 +116,10 @@ final class Log implements CommandContext {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Requests the lock in a session, or with a time to live of ten seconds if the session is 0. */
+  /**
+   * Requests the lock in the given session. If {@code bySession} is 0, the request has no session,
+   * and the lock gets a time to live of ten seconds.
+   */
   Answer acquire(long bySession, String owner, int permits, Duration wait) {
     long timeToLive = bySession == 0 ? SECOND.multipliedBy(10).toNanos() : 0;
     return apply(bySession, new Acquire("lock", owner, permits, timeToLive, wait.toNanos(), 0));

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * A refused command stays in the log, so later releases must also refuse it when they replay the
- * log.
+ * Tests that a released version of the structures' rules never accepts a new command type. A
+ * refused command stays in the log, so later releases must also refuse it when they replay the log.
  */
 final class ReleasedRulesTest {
   private static final Map<Integer, Integer> LAST_TYPE_OF_VERSION = Map.of(1, 4, 2, 5);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class SessionLeaseTest {
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
-  /** A session whose answer the test completes. */
+  /** A session whose commands are answered only when the test completes {@code answer}. */
   private static final class SlowSession implements RaftSession {
     final CompletableFuture<Outcome> answer = new CompletableFuture<>();
 
@@ -97,7 +97,10 @@ class SessionLeaseTest {
     assertThat(lease.isProven()).isFalse();
   }
 
-  /** The holder may have stopped when the lease lapsed, and would then never release its grant. */
+  /**
+   * The holder of a lock may have stopped its work when the lease lapsed. If the lease resumed,
+   * that holder would never release the lock.
+   */
   @Test
   void a_lapsed_lease_is_lost_even_if_the_group_has_kept_the_session() {
     SessionLease lease = lease("");

@@ -100,7 +100,7 @@ class StructuresTest {
     log.put("m/a", "1"); // revision 1
     log.put("n/a", "1");
     log.put("m/b", "1");
-    log.update(List.of(), change(Change.Kind.REMOVE, "m/a", "", 0, false)); // 4
+    log.update(List.of(), change(Change.Kind.REMOVE, "m/a", "", 0, false)); // revision 4
     log.restart();
     Answer events = log.ask(Query.Kind.EVENTS, "m/", "", 1);
     assertThat(events.items()).extracting(Item::key).containsExactly("m/b", "m/a");
@@ -147,7 +147,10 @@ class StructuresTest {
         .containsExactly("b", "c");
   }
 
-  /** This keeps tokens increasing when a group is formed again and its indexes restart at 1. */
+  /**
+   * Using the wall clock keeps fencing tokens increasing when a group is formed again and its
+   * indexes restart at 1.
+   */
   @Test
   void a_token_is_at_least_the_wall_clock_time_of_its_request() {
     long micros = 1_700_000_000_000_000L;

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a socket batches the messages sent in one turn of the event loop. */
+/** Tests how a socket batches the messages that are sent in one iteration of the event loop. */
 class SocketTest {
   private final List<List<String>> frames = new ArrayList<>();
   private final TappedSocket tapped = new TappedSocket(this::read);

@@ -8,7 +8,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** A real {@link Socket} without a network, whose frames go to the test. It receives nothing. */
+/**
+ * A real {@link Socket} without a network. The frames that it writes go to the test, and it
+ * receives nothing.
+ */
 final class TappedSocket {
   final Socket socket;
   private final EmbeddedChannel channel;
@@ -28,7 +31,7 @@ final class TappedSocket {
     socket = new Socket(channel, false, connection -> new NoOpListener());
   }
 
-  /** Ends a turn of the event loop, so that the socket writes its batch. */
+  /** Ends an iteration of the event loop, so that the socket writes its batch. */
   void endTurn() {
     channel.runPendingTasks();
   }

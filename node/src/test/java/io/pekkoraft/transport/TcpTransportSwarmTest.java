@@ -111,7 +111,10 @@ class TcpTransportSwarmTest {
           .isEqualTo(sent);
     }
 
-    /** Some bursts fill a batch, and some messages are just too large for one. */
+    /**
+     * Sends a random burst of messages, and returns what the receiver should hear. Some bursts fill
+     * a whole batch, and some messages are slightly too large to be batched.
+     */
     private List<String> burst(VirtualProcess from, VirtualProcess to) {
       List<String> sent = new ArrayList<>();
       int count = bursts.nextInt(1, bursts.nextInt(8) == 0 ? 200 : 8);

@@ -9,7 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests how connections are established and how broken ones are replaced. */
+/**
+ * Tests how connections are established and how broken ones are replaced. The transport reports a
+ * peer as <em>refusing</em> if the peer has closed its connection and its host refuses new ones,
+ * which is evidence of a crash.
+ */
 class TcpTransportTest {
   private static final long PATIENCE = VirtualProcess.PATIENCE;
   private static final long ROUND_TRIP = 10_000_000;
@@ -56,7 +60,7 @@ class TcpTransportTest {
     network.elapse(PATIENCE);
     assertThat(a.transport().refuses(address)).isTrue();
 
-    network.cut("a", "b"); // as when its address vanishes
+    network.cut("a", "b"); // as if b's address had vanished
     network.elapse(10 * PATIENCE);
     assertThat(a.transport().refuses(address)).isTrue();
     assertThat(a.transport().bootId(address)).isZero();
@@ -178,7 +182,7 @@ class TcpTransportTest {
     b.end(true);
     network.elapse(5 * PATIENCE);
     assertThat(a.isOpen("b")).isFalse();
-    network.elapse(8 * PATIENCE); // the wait for a late answer
+    network.elapse(8 * PATIENCE); // process a waits this long for a late answer
     assertThat(network.connections()).isZero();
   }
 

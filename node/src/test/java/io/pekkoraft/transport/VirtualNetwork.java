@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates TCP connections between processes in virtual time. A connection that loses a frame to a
- * partition silently drops all later frames.
+ * Simulates TCP connections between processes in virtual time. Once a partition has made a
+ * connection lose a frame, that connection silently drops all later frames.
  */
 final class VirtualNetwork {
   private static final long DELAY_NANOS = 1_000_000;
@@ -77,8 +77,8 @@ final class VirtualNetwork {
   // --- controls for tests
 
   /**
-   * New connections send through a real {@link Socket}, which puts the small messages of one
-   * instant into batches. That makes a run several times slower.
+   * Makes new connections send through a real {@link Socket}, which batches the small messages that
+   * are sent at the same virtual time. That makes a run several times slower.
    */
   void sendBatches() {
     sendsBatches = true;
@@ -101,7 +101,7 @@ final class VirtualNetwork {
     bytesPerSecond = bandwidth;
   }
 
-  /** Adds a constant delay to all traffic, as a standing queue does. */
+  /** Adds a constant delay to all traffic, as a router with a permanently full queue does. */
   void congest(long nanos) {
     standingNanos = nanos;
   }
@@ -146,7 +146,7 @@ final class VirtualNetwork {
     }
   }
 
-  /** Returns the number of connections to another process that the owner has open. */
+  /** Returns the number of connections that {@code owner} has open to {@code other}. */
   long connections(String owner, String other) {
     return ends.stream()
         .filter(end -> end.owner.name.equals(owner) && end.other().owner.name.equals(other))

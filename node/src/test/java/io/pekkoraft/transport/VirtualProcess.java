@@ -15,7 +15,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One run of a process on a {@link VirtualNetwork}. It owns a transport and records its events. */
+/**
+ * One run of a process on a {@link VirtualNetwork}. It owns a transport and records the transport's
+ * events.
+ */
 final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   static final long PATIENCE = 500_000_000;
   static final long MAX_WAITING = 1 << 20;

@@ -87,7 +87,7 @@ class ConfigurationTest {
   void a_joint_configuration_needs_both_majorities() { // Raft 6
     Configuration joint =
         new Configuration(
-            members(0, 1, 2), members(2, 3, 4), members(3, 5)); // 3 is to be a learner
+            members(0, 1, 2), members(2, 3, 4), members(3, 5)); // n3 changes from voter to learner
     assertThat(joint.isMajority(id -> place(id) < 2)).isFalse();
     assertThat(joint.isMajority(id -> place(id) > 2)).isFalse();
     assertThat(joint.isMajority(id -> place(id) > 0 && place(id) < 4)).isTrue();

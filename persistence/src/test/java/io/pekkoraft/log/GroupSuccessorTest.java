@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** If a group is restored or recovered twice, the later incarnation replaces the earlier one. */
+/**
+ * Restoring or recovering a group creates a <em>successor</em>, which is a {@link GroupIdentity}
+ * with a new incarnation. Tests that a later successor replaces an earlier one.
+ */
 class GroupSuccessorTest {
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
@@ -23,7 +26,7 @@ class GroupSuccessorTest {
   }
 
   @Test
-  void the_later_successor_wins_regardless_of_its_backup() {
+  void the_later_successor_wins_even_if_it_was_restored_from_an_older_backup() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
       Duration step = Duration.ofSeconds(1 + random.nextInt(1 << random.nextInt(26)));
@@ -64,7 +67,10 @@ class GroupSuccessorTest {
     }
   }
 
-  /** Earlier builds added a random number of at most 2^20 to the upper half. */
+  /**
+   * Earlier builds created a successor by adding a random number of at most 2^20 to the upper 32
+   * bits of the incarnation.
+   */
   @Test
   void a_successor_replaces_successors_created_by_older_builds() {
     for (int i = 0; i < 10_000; i++) {

@@ -19,13 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A journal with a corrupt event is refused. */
+/**
+ * Tests that a member's own journal, which stores its log, is refused if it has a corrupt event.
+ */
 @Tag("slow")
 class DamagedJournalTest {
   @TempDir Path directory;
 
   @Test
-  void a_corrupt_event_fails_recovery_and_the_error_names_the_id() throws Exception {
+  void a_corrupt_event_fails_recovery_and_the_error_names_the_persistence_id() throws Exception {
     RandomJournal journal = new RandomJournal(3);
     List<LogBatch> batches =
         List.of(journal.next(), journal.next(), journal.next(), journal.next());

@@ -12,7 +12,10 @@ import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the initialization of a journal, its writes, and their failures. */
+/**
+ * Tests how a member's own journal, which stores its log, is initialized and written, and how it
+ * reports failures.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class JournalActorTest extends JournalActorFixture {

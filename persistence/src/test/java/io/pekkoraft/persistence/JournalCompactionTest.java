@@ -18,12 +18,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests which batches a snapshot deletes, and what recovery finds afterwards. */
+/**
+ * Tests which batches a member's own journal deletes after a snapshot, and what recovery finds
+ * afterwards. Each batch of log entries is stored as one event.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class JournalCompactionTest extends JournalActorFixture {
   @Test
-  void compaction_saves_the_descriptor_below_the_newest_event_and_keeps_the_tail()
+  void compaction_saves_the_snapshot_descriptor_and_keeps_the_entries_after_the_snapshot()
       throws InterruptedException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
@@ -208,7 +211,8 @@ class JournalCompactionTest extends JournalActorFixture {
     assertThat(disk.sequenceNrs()).hasSize(12);
 
     Files.delete(snapshots);
-    // The first save may run only now that the file is gone, so any of the three can be reported.
+    // The first save may have been delayed until after the file was deleted, and then succeeds. So
+    // any of the three snapshots can be reported first.
     first.journal.compact(snapshotAt(6));
     first.journal.compact(snapshotAt(7));
     Object told = first.next();
@@ -237,7 +241,7 @@ class JournalCompactionTest extends JournalActorFixture {
   @Test
   void recovery_unloads_the_commands_after_a_large_snapshot() throws Exception {
     Opened opened = founded();
-    for (int tens = 0; tens < 7; tens++) { // several pages
+    for (int tens = 0; tens < 7; tens++) { // more events than one step of the replay reads
       writeTen(opened);
     }
     opened.compact(snapshotAt(4));

@@ -49,7 +49,7 @@ class JournalContractTest extends PluginContract {
 
   private void send(AtomicWrite... writes) {
     var envelopes = CollectionConverters.asScala(Arrays.<Object>asList((Object[]) writes)).toList();
-    @SuppressWarnings({"unchecked", "rawtypes"}) // a list of AtomicWrite is one of envelopes
+    @SuppressWarnings({"unchecked", "rawtypes"}) // every AtomicWrite is a PersistentEnvelope
     var message = new JournalProtocol.WriteMessages((Seq) envelopes, probe.getRef(), 1);
     journal.tell(message, probe.getRef());
   }

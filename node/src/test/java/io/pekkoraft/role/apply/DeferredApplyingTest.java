@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower of the journal applies entries in batches, unless a request waits for them. */
+/**
+ * Tests that a follower in a group of the journal defers applying committed entries in order to
+ * batch them, unless a request waits for them.
+ */
 class DeferredApplyingTest {
   private final List<LogEntry> log = new ArrayList<>();
   private RoleUnderTest node = follower(GroupPolicy.PARTITION);
@@ -59,7 +62,7 @@ class DeferredApplyingTest {
   }
 
   @Test
-  void other_groups_apply_at_once() {
+  void a_follower_in_an_application_group_applies_entries_at_once() {
     node = follower(GroupPolicy.APPLICATION);
     commit(1);
     assertThat(node.ports.applied).isEqualTo(log);

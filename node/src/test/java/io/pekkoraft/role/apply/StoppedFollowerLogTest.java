@@ -57,7 +57,8 @@ class StoppedFollowerLogTest {
   }
 
   /**
-   * Sends the entries up to this index, and returns the last one that the follower has accepted.
+   * Sends the entries up to {@code last}, and returns the index of the last entry that the follower
+   * has accepted.
    */
   private long offerThrough(int last) {
     for (int index = (int) node.state().log().lastIndex() + 1; index <= last; index++) {
@@ -105,8 +106,8 @@ class StoppedFollowerLogTest {
   }
 
   /**
-   * The other members may have failed at the same command, and need this member to commit the entry
-   * that skips it.
+   * The other members may have failed at the same command. The entry that skips that command may
+   * then need this member's acknowledgement to be committed.
    */
   @Test
   void a_follower_without_a_snapshot_source_accepts_all_entries() {

@@ -27,9 +27,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a log that keeps commands only on disk, so that large snapshots are taken less often
- * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot has the size of 20
- * commands.
+ * Tests a log that <em>unloads</em> commands from the heap and keeps them only on disk, so that
+ * large snapshots are taken less often (thesis 5.1.2). The heap has room for 4 commands, and the
+ * initial snapshot has the size of 20 commands.
  */
 class UnloadedLogTest {
   private static final int COMMAND = 10_000;
@@ -119,7 +119,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_snapshot_yields_to_commands_until_half_of_the_disk_limit_is_used() {
+  void a_snapshot_is_throttled_until_the_log_uses_half_of_its_disk_limit() {
     startWith(1);
     apply(2, 23);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -129,7 +129,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_small_snapshot_yields_to_commands_until_half_of_the_heap_limit_is_used() {
+  void a_small_snapshot_is_throttled_until_the_log_uses_half_of_its_heap_limit() {
     node.recover(List.of(new LogBatch(new HardState(1, null), null, 0, List.of())));
     apply(1, 8);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -138,7 +138,7 @@ class UnloadedLogTest {
     assertThat(node.ports.snapshotsHurry()).isTrue();
   }
 
-  /** Lets time pass with an entry that is not committed. */
+  /** Lets time pass while one entry stays uncommitted. */
   private void stallCommits() {
     for (int i = 0; i < 3; i++) {
       node.elapse(900);
@@ -148,7 +148,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_transfer_gets_priority_when_commits_stall() {
+  void a_snapshot_transfer_gets_priority_when_commits_stall() {
     startWith(1);
     stallCommits();
     assertThat(node.ports.snapshotsHurry()).as("without a transfer in this group").isFalse();
@@ -209,7 +209,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_skipped_command_is_passed_on_only_together_with_its_skip_entry() {
+  void a_skipped_command_goes_to_the_state_machine_only_together_with_its_skip_entry() {
     put(6, LogEntry.Kind.SKIP, skipOf(3));
     startWith(6);
     commit(6, 6);

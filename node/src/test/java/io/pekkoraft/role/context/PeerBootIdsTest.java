@@ -15,7 +15,8 @@ import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how a peer is addressed when its messages from before and after a restart are reordered.
+ * Tests which boot id a member uses to address a peer, when the peer's messages from before and
+ * after a restart arrive out of order.
  */
 class PeerBootIdsTest {
   private final RoleUnderTest node = RoleUnderTest.follower(1, terms(1));

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests leader stickiness between members with different election timeouts. The member under test
- * has a timeout of one second.
+ * has a timeout of one second. In each heartbeat reply, a follower <em>promises</em> the leader to
+ * refuse other candidates for a stated duration.
  */
 class LeaderStickinessTest {
   private static final long SHORT = RoleUnderTest.STICKY_NANOS;
@@ -78,7 +79,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void after_a_restart_the_longest_promise_of_earlier_runs_is_kept() {
+  void a_restarted_member_honours_the_longest_promise_of_its_earlier_runs() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(2_999);
     assertThat(votesFor(node)).isFalse();
@@ -87,7 +88,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void a_shorter_time_is_recorded_only_when_the_longer_promises_are_over() {
+  void a_shorter_duration_is_stored_only_after_the_longer_promises_have_expired() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(2_999);
     hear(node, SHORT);
@@ -157,7 +158,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void a_second_transfer_reports_the_earlier_leases_until_they_have_expired() {
+  void a_second_transfer_tells_its_target_about_the_first_leaders_leases_until_they_expire() {
     assertThat(handedOn(takenOver())).isEqualTo(LONG);
     RoleUnderTest later = takenOver();
     later.elapse(3_000);

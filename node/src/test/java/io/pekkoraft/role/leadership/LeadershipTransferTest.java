@@ -42,7 +42,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests leadership transfer (thesis 3.10), and the rules that keep leases safe during it. */
+/**
+ * Tests leadership transfer (thesis 3.10), and the rules that keep leases safe during it. Members
+ * <em>hold</em> the client requests that arrive during a transfer until its result is known.
+ */
 public class LeadershipTransferTest {
   private static final long ID = 7;
 
@@ -121,7 +124,7 @@ public class LeadershipTransferTest {
     acknowledge(leader, B); // b has the whole log, but that is no majority of five
     assertThat(timeoutsNow(leader)).isEmpty();
     acknowledge(leader, C);
-    assertThat(timeoutsNow(leader)).isEmpty(); // b and c still need the leader's own disk
+    assertThat(timeoutsNow(leader)).isEmpty(); // a majority also needs the leader's own write
     leader.persistAll();
     assertThat(timeoutsNow(leader)).hasSize(1);
   }
@@ -172,7 +175,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void after_an_abort_only_later_messages_count_for_the_lease() {
+  void only_messages_sent_after_an_abort_count_for_the_lease() {
     RoleUnderTest leader = leading();
     transfer(leader, B, 200);
     Heartbeat during = leader.lastTo(C, Heartbeat.class);
@@ -197,7 +200,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void an_impossible_transfer_is_refused_and_keeps_the_lease() {
+  void an_impossible_transfer_is_refused_and_the_leader_keeps_its_lease() {
     RoleUnderTest leader = leading();
     for (NodeId to : List.of(A, NodeId.of("x"))) {
       assertThat(transfer(leader, to, 500))
@@ -271,7 +274,7 @@ public class LeadershipTransferTest {
     node.from(B, new AppendEntries(5, slice(terms(1, 5), 2, 2), 0, 15, ID));
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
-    node.from(B, new Heartbeat(5, 0, 20, ID)); // sent at the same time as the newest
+    node.from(B, new Heartbeat(5, 0, 20, ID)); // has the same send time as the abort
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
   }

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a leader writes the epoch to the log, and when effects wait for that. */
+/** Tests when a leader writes the epoch to the log, and when effects wait for that entry. */
 class EpochNamingTest {
 
   private static final long EARLIER = Feature.allBut(List.of("epochs"));
@@ -69,7 +69,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void effects_do_not_wait_for_an_older_member_and_keep_their_ids_when_it_is_upgraded() {
+  void effects_do_not_wait_for_a_member_on_an_old_release_and_keep_their_ids_after_its_upgrade() {
     answers(B, Feature.ALL);
     answers(C, EARLIER);
     applied(0, true);
@@ -82,7 +82,10 @@ class EpochNamingTest {
     assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
   }
 
-  /** The silent member may have been stopped for a downgrade. */
+  /**
+   * The silent member may have been stopped for a downgrade to a release that cannot read the
+   * entry.
+   */
   @Test
   void a_silent_member_delays_the_first_epoch_entry_but_not_the_effects() {
     silenceC();

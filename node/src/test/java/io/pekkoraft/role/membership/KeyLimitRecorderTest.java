@@ -57,7 +57,10 @@ class KeyLimitRecorderTest {
         .containsExactly(new SessionRequest.LimitKeys(LIMIT));
   }
 
-  /** The silent member may have been stopped for a downgrade. */
+  /**
+   * The silent member may have been stopped for a downgrade to a release that cannot read the
+   * entry.
+   */
   @Test
   void a_silent_member_delays_only_the_first_limit_entry() {
     for (int i = 0; i < 100; i++) {

@@ -31,7 +31,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests reads, which add no entry to the log (thesis 6.4). */
+/**
+ * Tests reads, which add no entry to the log (thesis 6.4). For reads with bounded staleness, a
+ * heartbeat carries a <em>freshness proof</em>: a time at which the leader's commit index was known
+ * to be current.
+ */
 class ReadsTest {
 
   private static Request read(RoleUnderTest node, ReadConsistency consistency) {
@@ -66,7 +70,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_pending_read_with_a_custom_request_type_is_explained() {
+  void a_member_explains_what_a_pending_read_waits_for_even_if_it_has_a_custom_request_type() {
     RoleUnderTest leader = leader();
     Request plain =
         new Request(3) {
@@ -108,7 +112,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_read_that_comes_while_a_round_is_under_way_joins_the_next() {
+  void a_read_that_arrives_during_a_round_of_heartbeats_waits_for_the_next_round() {
     RoleUnderTest leader = leader();
     Request first = read(leader);
     Heartbeat asked = leader.lastTo(B, Heartbeat.class);
@@ -316,7 +320,7 @@ class ReadsTest {
   }
 
   @Test
-  void reads_whose_leader_is_lost_are_refused() {
+  void pending_reads_are_refused_when_the_follower_loses_its_leader() {
     RoleUnderTest node = follower();
     Request read = read(node);
     node.elapse(5_000);
@@ -325,7 +329,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_follower_refuses_a_read_index_request_and_the_reads_fail() {
+  void a_follower_refuses_a_read_index_request_and_the_senders_reads_fail() {
     RoleUnderTest asked = follower();
     asked.from(C, new ReadIndexRequest(2, 7, false));
     assertThat(asked.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 0));

@@ -40,7 +40,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The conditions under which a follower commits before its leader, and their effect on reads. */
+/**
+ * Tests when a follower may commit an entry before its leader does, and how that affects reads.
+ * With a {@link FlushNotice}, the leader tells a follower that the entry is on the leader's disk.
+ * In a group of three, those two members then form a majority.
+ */
 class FlushNoticesTest {
   private static final long TERM = 2;
 

@@ -18,7 +18,10 @@ import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the log time that a leader writes into its entries. */
+/**
+ * Tests the log time that a leader writes into its entries. Log time is the group's own clock, by
+ * which sessions and keys expire.
+ */
 class LogClockTest {
   private static final long HOUR = 3_600_000 * MILLI;
 
@@ -63,8 +66,8 @@ class LogClockTest {
   }
 
   /**
-   * The time to live of a command appended meanwhile counts from the last log time of the previous
-   * leader.
+   * If a command is appended while log time stands still, its time to live counts from the previous
+   * leader's last log time.
    */
   @Test
   void log_time_stands_still_until_a_new_leader_has_applied_its_first_entry() {

@@ -29,8 +29,8 @@ import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests log replication on both sides (Raft 5.3). Lost messages are resent, and only durable
- * entries count.
+ * Tests log replication at the leader and at the follower (Raft 5.3). Lost messages are resent, and
+ * only durable entries count.
  */
 public class ReplicationTest {
 
@@ -43,7 +43,8 @@ public class ReplicationTest {
     node.from(
         B, new AppendEntries(2, slice(log, 3, 3), 0, 0, 0)); // matches; term 2 not on disk yet
     node.from(B, new Heartbeat(2, 0, 1, 0));
-    // A crash now would leave a node in term 1, whose leader may still replace these entries.
+    // After a crash now, the node would restart in term 1, and the leader of term 1 could still
+    // replace these entries.
     assertThat(node.lastTo(B, HeartbeatReply.class).matchIndex()).isZero();
 
     node.persistAll();
@@ -125,7 +126,7 @@ public class ReplicationTest {
                 terms(1, 1, 1, 1, 1, 1))
             .win()
             .persistAll();
-    // b rejects the probe at 6. Its log matches up to 3, and conflicts from 4 to 9.
+    // Follower b rejects the probe at index 6. Its log matches up to 3, and conflicts from 4 to 9.
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(
         B, new AppendReply(2, probe.sentNanos(), false, probe.slice().previous().index(), 1, 1));
@@ -166,7 +167,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_leader_commits_the_entries_that_its_store_already_contains() {
+  void a_leader_commits_the_entries_that_its_state_machines_store_has_already_applied() {
     RoleUnderTest leader = RoleUnderTest.leader(2, terms(1, 1, 1));
     long held = leader.state().log().hashAt(2);
     leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held + 1));
@@ -311,7 +312,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_restarted_follower_counts_only_once_the_leader_knows_its_start_number() {
+  void a_restarted_follower_counts_for_a_commit_only_after_it_has_reported_its_start_number() {
     RoleUnderTest leader = RoleUnderTest.leader(1);
     leader.restart(B, 200);
     leader.from(B, new AppendReply(2, leader.ports.now, true, 0, 1, 0));

@@ -49,7 +49,9 @@ class SlowFollowerTest {
       answerHeartbeat(node, B, LAST);
       node.beat(1);
     }
-    assertThat(node.ports.snapshotsAskedFor).as("once it is silent").isEqualTo(1);
+    assertThat(node.ports.snapshotsAskedFor)
+        .as("the slow follower delays no snapshot once it is silent")
+        .isEqualTo(1);
   }
 
   private static void answerHeartbeat(RoleUnderTest node, NodeId follower, long last) {

@@ -28,7 +28,10 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests snapshots that the leader sends to a follower which cannot fetch them (Raft 7). */
+/**
+ * Tests snapshots that the leader pushes to a follower because the follower cannot fetch them
+ * itself (Raft 7).
+ */
 class SnapshotTransferTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
 
@@ -260,8 +263,8 @@ class SnapshotTransferTest {
   }
 
   /**
-   * Returns a leader that has applied all entries and is writing a snapshot, with a log above its
-   * hard limit.
+   * Returns a leader whose log is above its hard limit. The leader has applied all entries and is
+   * writing a snapshot.
    */
   private static RoleUnderTest fullLeader() {
     LogEntry[] log = terms(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the outcomes of forwarded requests when the leader does not reply. Typically b leads term 2
- * and dies, c leads term 3, and the member under test follows both. Its commands are told apart by
- * their sizes of 5 and 6 bytes.
+ * and dies, c leads term 3, and the member under test follows both. The tests tell that member's
+ * commands apart by their sizes, 5 and 6 bytes.
  */
 class ForwardsTest {
 
@@ -64,7 +64,10 @@ class ForwardsTest {
     return node;
   }
 
-  /** Delivers the entries after {@code previous}, with the positions of this member's requests. */
+  /**
+   * Delivers the entries after {@code previous}. {@code placed} tells the member which of those
+   * entries hold its forwarded requests.
+   */
   private static void append(
       RoleUnderTest node,
       NodeId leader,
@@ -177,9 +180,9 @@ class ForwardsTest {
   void a_request_is_retried_with_the_next_leader_once_the_log_shows_that_it_was_not_appended() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
-    append(node, B, 2, log(2, 0, 2, 5), 1, 0); // the same command of another client
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0); // an equal command from another client
     append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 2);
-    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // term 2 is not settled yet
+    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // term 3 has no commit yet
 
     node.from(C, new Heartbeat(3, 3, 1, 0));
     assertThat(node.lastTo(C, ForwardProposal.class).term()).isEqualTo(3);
@@ -418,7 +421,7 @@ class ForwardsTest {
   }
 
   @Test
-  void placements_are_resent_with_their_entries_unless_the_follower_has_restarted() {
+  void request_ids_are_resent_with_their_entries_unless_the_follower_has_restarted() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     forward(leader, B, 17);
     accept(leader, C);

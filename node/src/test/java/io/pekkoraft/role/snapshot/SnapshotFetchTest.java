@@ -34,7 +34,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests fetching a snapshot from a peer (Raft 7). Parts have 4 bytes, and up to 3 are in flight.
+ * Tests how a follower fetches a snapshot from a peer, the <em>source</em>, when the leader orders
+ * it to (Raft 7). Each part has 4 bytes, and up to 3 parts are in flight.
  */
 class SnapshotFetchTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
@@ -187,7 +188,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_complete_snapshot_that_waits_for_a_leader_is_reported_once() {
+  void a_snapshot_completed_while_there_is_no_leader_is_reported_to_the_observer_only_once() {
     order(C, 2);
     node.elapse(1800);
     node.fire(Timeout.ELECTION);
@@ -266,8 +267,8 @@ class SnapshotFetchTest {
   }
 
   /**
-   * Lets the source report that it is still writing, and returns the seconds until the other source
-   * is asked.
+   * Lets {@code source} keep reporting that it is still writing its snapshot. Returns the number of
+   * seconds until the follower asks {@code other} instead.
    */
   private int secondsOfWriting(NodeId source, NodeId other) {
     int seconds = 0;
@@ -339,8 +340,8 @@ class SnapshotFetchTest {
   }
 
   /**
-   * The snapshot may contain commits from a term that the old leader does not know. That leader
-   * must not count the acknowledgement towards its own entries.
+   * The snapshot may contain entries from a term that the old leader does not know. That leader
+   * must not take the follower's acknowledgement as proof that its own entries are stored.
    */
   @Test
   void a_snapshot_of_a_newer_term_is_not_acknowledged_to_the_leader_of_an_older_one() {
@@ -402,7 +403,7 @@ class SnapshotFetchTest {
         .containsExactly("snapshot-4", "snapshot-5");
   }
 
-  /** Returns the order that B gets if C's newest snapshot has this index. */
+  /** Returns the fetch order that the leader sends to B if C's newest snapshot has this index. */
   private static FetchSnapshot orderWhenCHas(long snapshotIndex) {
     return leaderWhenCHas(snapshotIndex).lastTo(B, FetchSnapshot.class);
   }

@@ -31,7 +31,7 @@ class StateExportTest {
       RoleUnderTest.recovered(
           new RoleUnderTest(RoleUnderTest.settings(16, 50), 0, "a", "b", "c"), 1);
 
-  /** Applies the next entry, at which the state machine's store commits. */
+  /** Applies the next entry, and lets the state machine's store commit it. */
   private void commit(int index) {
     int asked = node.ports.snapshotsAskedFor;
     node.from(

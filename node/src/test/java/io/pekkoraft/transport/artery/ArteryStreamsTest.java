@@ -91,7 +91,7 @@ class ArteryStreamsTest {
     for (int round = 0; round < 4; round++) {
       awaitDelivery();
       List<Socket> before = connections.stream().filter(open -> !open.isClosed()).toList();
-      assertThat(before).as("the control stream and that of messages").hasSize(2);
+      assertThat(before).as("the control stream and the message stream").hasSize(2);
       assertThat(streams.peers())
           .extracting(UniqueAddress::address)
           .containsExactly(peer.system().address());
@@ -107,7 +107,10 @@ class ArteryStreamsTest {
     watcher.expectMessage("terminated");
   }
 
-  /** Artery may drop a message while it connects, so each attempt sends one. */
+  /**
+   * Waits until a message reaches the peer. Artery may drop messages while it connects, so each
+   * poll sends a new one.
+   */
   private void awaitDelivery() {
     List<String> received = new CopyOnWriteArrayList<>();
     ActorRef<String> receiver =

@@ -7,6 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests when {@link PeerSilence} decides to replace Artery's connections to a silent peer. An
+ * <em>attempt</em> is a test connection to the peer's port.
+ */
 class PeerSilenceTest {
   private final PeerSilence peer = new PeerSilence();
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The watchdog monitors the test's thread, which appears blocked until it runs the queued task. */
+/**
+ * Tests what {@link Watchdog} logs about a blocked thread. The watchdog monitors the test's own
+ * thread, which counts as blocked until it runs the task that the watchdog has queued.
+ */
 final class WatchdogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(Watchdog.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();

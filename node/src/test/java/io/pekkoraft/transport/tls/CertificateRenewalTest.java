@@ -214,7 +214,8 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void a_short_lived_certificate_is_reported_in_the_last_quarter_of_its_life() throws IOException {
+  void a_short_lived_certificate_causes_a_warning_only_in_the_last_quarter_of_its_life()
+      throws IOException {
     install("week");
     CertificateExpiry expiry = expiry(ShownCertificates.of(provider()));
     checkOn(expiry, 364, 369);
