@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * RestoreMark} stays in the data directory, and each later start asks again until another node has
  * joined. The wait for answers is counted in rounds of questions, so that a stall of this process
  * does not shorten it.
+ *
+ * <p>A process that is still starting its members cannot say yet whether their groups work. The
+ * check waits longer for it, and then treats it like a silent process.
  */
 final class RestoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
@@ -55,8 +61,11 @@ final class RestoreCheck {
    */
   private static final int MOST_ROUNDS = 14;
 
-  /** The number of additional rounds to wait for Pekko Discovery or Cluster to find any process. */
-  private static final int MOST_LOOKUP_ROUNDS = 120;
+  /**
+   * The number of additional rounds to wait for processes that are starting, and for Pekko
+   * Discovery or Cluster to find any process.
+   */
+  private static final int MOST_EXTRA_ROUNDS = 120;
 
   /**
    * The maximum number of groups to ask one process about, because it may have thousands. Finding
@@ -72,9 +81,11 @@ final class RestoreCheck {
   private final CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
 
   private final Set<String> answered = new HashSet<>();
+  private final Set<String> starting = new HashSet<>();
   private final Map<GroupIdentity, Set<NodeId>> running = new HashMap<>();
   private Optional<String> finding = Optional.empty();
-  private int lookupRoundsLeft = MOST_LOOKUP_ROUNDS;
+  private boolean hasFoundProcesses;
+  private int extraRoundsLeft = MOST_EXTRA_ROUNDS;
 
   private RestoreCheck(ProcessContext here, DataDirectory data, RestoreMark mark) {
     this.here = here;
@@ -107,7 +118,7 @@ final class RestoreCheck {
   }
 
   synchronized void onProcessesFound() {
-    lookupRoundsLeft = 0;
+    hasFoundProcesses = true;
   }
 
   /**
@@ -138,7 +149,7 @@ final class RestoreCheck {
     Optional<String> found = finding();
     if (found.isEmpty() && round < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS)) {
       others.forEach(this::survey);
-      schedule(waitsForLookup() ? round : round + 1);
+      schedule(takeExtraRound() ? round : round + 1);
       return;
     }
     if (found.isPresent() || haveAllAnswered) {
@@ -148,11 +159,12 @@ final class RestoreCheck {
   }
 
   private synchronized boolean haveAllAnswered(Set<String> others) {
-    return answered.containsAll(others) && knowsListedNodes();
+    return answered.containsAll(others) && starting.isEmpty() && knowsListedNodes();
   }
 
-  private synchronized boolean waitsForLookup() {
-    return !knowsListedNodes() && lookupRoundsLeft-- > 0;
+  private synchronized boolean takeExtraRound() {
+    boolean waitsForLookup = !hasFoundProcesses && !knowsListedNodes();
+    return (waitsForLookup || !starting.isEmpty()) && extraRoundsLeft-- > 0;
   }
 
   private boolean knowsListedNodes() {
@@ -167,26 +179,58 @@ final class RestoreCheck {
     var unused =
         ask(process, new RemoteQuestion.Groups())
             .thenCompose(groups -> askForStatuses(process, (RemoteAnswer.Groups) groups))
-            .thenRun(() -> onAnswered(process));
+            .thenCompose(notRunning -> hasDataOfAny(process, notRunning))
+            .thenAccept(isStarting -> onAnswered(process, isStarting));
   }
 
-  private CompletionStage<Void> askForStatuses(String process, RemoteAnswer.Groups groups) {
+  /** Completes with the restored groups whose members do not run in that process yet. */
+  private CompletionStage<Set<String>> askForStatuses(String process, RemoteAnswer.Groups groups) {
+    Set<String> notRunning = new ConcurrentSkipListSet<>(restored.keySet());
+    groups.all().forEach(notRunning::remove);
+    Consumer<RemoteAnswer> onAnswer =
+        answer -> {
+          RaftStatus status = ((RemoteAnswer.Status) answer).status();
+          onStatus(status);
+          if (status.role() == RaftStatus.Role.RECOVERING) {
+            notRunning.add(status.group().group());
+          }
+        };
     return CompletableFuture.allOf(
-        groups.all().stream()
-            .filter(restored::containsKey)
-            .limit(MOST_GROUPS)
-            .map(group -> ask(process, new RemoteQuestion.Status(group)))
-            .map(answer -> answer.thenAccept(it -> onStatus(((RemoteAnswer.Status) it).status())))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new));
+            groups.all().stream()
+                .filter(restored::containsKey)
+                .limit(MOST_GROUPS)
+                .map(group -> ask(process, new RemoteQuestion.Status(group)).thenAccept(onAnswer))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> notRunning);
+  }
+
+  /** Tells a process that is starting from a client, and from a node with an empty disk. */
+  private CompletionStage<Boolean> hasDataOfAny(String process, Set<String> groups) {
+    if (groups.isEmpty()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return ask(process, new RemoteQuestion.Inventory())
+        .thenApply(
+            answer ->
+                answer instanceof RemoteAnswer.Inventory stored
+                    && Stream.concat(
+                            stored.idle().stream(),
+                            stored.replicas().stream().map(replica -> replica.group().group()))
+                        .anyMatch(groups::contains));
   }
 
   private CompletionStage<RemoteAnswer> ask(String process, RemoteQuestion question) {
     return RemoteAdmin.of(here.system()).ask(process, question, ROUND.multipliedBy(MOST_ROUNDS));
   }
 
-  private synchronized void onAnswered(String process) {
+  private synchronized void onAnswered(String process, boolean isStarting) {
     answered.add(process);
+    if (!isStarting) {
+      starting.remove(process);
+    } else if (starting.add(process)) {
+      LOG.info("waiting up to a minute for {}, which is starting members of these groups", process);
+    }
   }
 
   private synchronized void onStatus(RaftStatus status) {

@@ -21,6 +21,7 @@ import org.apache.pekko.dispatch.Futures;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class RestoreWithDiscoveryTest {
   private static final String CONFIG =
       """
       failing-lookups = 0
+      starts-group = on
       pekko.discovery {
         method = late
         late.class = "io.pekkoraft.simulated.RestoreWithDiscoveryTest$LateDiscovery"
@@ -73,9 +75,13 @@ class RestoreWithDiscoveryTest {
   }
 
   private static void host(ActorSystem<?> system) {
-    if (PekkoRaft.get(system).isMember()) {
-      var unused = PekkoRaft.get(system).start(RaftGroupSetup.of("own", new Structures()));
+    if (PekkoRaft.get(system).isMember() && system.settings().config().getBoolean("starts-group")) {
+      var unused = startGroup(system);
     }
+  }
+
+  private static RaftMember startGroup(ActorSystem<?> system) {
+    return PekkoRaft.get(system).start(RaftGroupSetup.of("own", new Structures()));
   }
 
   @BeforeEach
@@ -113,6 +119,35 @@ class RestoreWithDiscoveryTest {
     cluster.elapse(Duration.ofSeconds(seconds));
 
     assertThat(status("d").role()).isEqualTo(RaftStatus.Role.LEADER);
+  }
+
+  @Test
+  void the_node_leaves_a_group_alone_that_another_process_starts_late() {
+    restartWithoutGroup("b");
+    startRestored(0);
+    cluster.elapse(LIMIT);
+
+    var unused = cluster.on("b", RestoreWithDiscoveryTest::startGroup);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(status("a").leader()).as(status("a").reason()).isNotNull();
+    assertThat(status("d").reason()).contains("is still running on");
+  }
+
+  @Test
+  void the_node_leads_after_a_minute_if_another_process_never_starts_the_group() {
+    restartWithoutGroup("b");
+    startRestored(0);
+    cluster.elapse(Duration.ofSeconds(70));
+
+    assertThat(status("d").role()).isEqualTo(RaftStatus.Role.LEADER);
+  }
+
+  private void restartWithoutGroup(String process) {
+    cluster.crash(process);
+    cluster.configure(process, CONFIG + "starts-group = off");
+    cluster.start(process);
+    cluster.elapse(Duration.ofSeconds(5)); // The remaining member notices that it has no majority.
   }
 
   private void startRestored(int failingLookups) {
