@@ -161,7 +161,7 @@ final class ReplicatedMachine<S>
     }
     isInUse = true;
     if (needed < 1) {
-      return ReplyLayout.refused("these bytes are not a command of a replicated state");
+      return ReplyLayout.refused("these bytes are no command of a replicated state");
     }
     if (needed > version) {
       return tooEarly(needed);
@@ -189,7 +189,7 @@ final class ReplicatedMachine<S>
       changed(command, false);
       if (!isRefusal(e)) {
         return ReplyLayout.noReply(
-            "its handler failed, and only the changes that it made in place remain. To refuse a"
+            "its handler failed, and only its changes in place remain. To refuse a"
                 + " command, throw an IllegalArgumentException. The handler threw "
                 + e);
       }
@@ -312,7 +312,7 @@ final class ReplicatedMachine<S>
       return needed > version ? tooEarly(needed) : reply(version);
     }
     if (!RequestLayout.isQuery(bytes)) {
-      return ReplyLayout.refused("these bytes are not a query of a replicated state");
+      return ReplyLayout.refused("these bytes are no query of a replicated state");
     }
     Object query;
     try {
