@@ -21,7 +21,10 @@ final class SkippedNumbers {
   /** The numbers after {@code stored}, up to and including {@code last}. */
   private record Gap(long stored, long last) {}
 
-  /** Gaps are kept per entity instance, because another instance may store the skipped numbers. */
+  /**
+   * One instance of an entity. Each instance has its own gap, because a second instance of the same
+   * entity may store events with the numbers that the first one skipped.
+   */
   private record Writer(String id, String uuid) {}
 
   private final Map<Writer, Gap> gaps = new LinkedHashMap<>();

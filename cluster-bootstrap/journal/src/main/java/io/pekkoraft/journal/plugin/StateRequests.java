@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and changes durable states, for the Java and the Scala interface. A method never throws:
- * its stage fails instead. Thread-safe.
+ * Reads and changes durable states on behalf of the store's Java and Scala interfaces. The methods
+ * never throw. They return a failed stage instead. Thread-safe.
  */
 final class StateRequests<A> {
   private static final Logger LOG = LoggerFactory.getLogger(StateRequests.class);
@@ -75,11 +75,12 @@ final class StateRequests<A> {
   }
 
   /**
-   * Stores the same state again with the next revision, and reads it back. After a deletion at
-   * revision n has failed, {@link FailedDeletions} refuses writes of revision n + 1, which would
-   * also block a newly recovered instance of the entity. So this step repeats until the stored
-   * revision is n + 1. The new instance can then write, while the instance whose deletion failed
-   * gets a conflict.
+   * Stores the same state again with the next revision, and reads it back.
+   *
+   * <p>After a deletion at revision n has failed, {@link FailedDeletions} refuses every write of
+   * revision n + 1, even from a newly recovered instance of the entity. So the read calls this
+   * method until the stored revision is n + 1. The new instance then continues with revision n + 2,
+   * while the instance whose deletion failed gets a conflict.
    */
   private CompletionStage<Optional<EntityState>> storeAgain(
       JournalClient client, EntityState state) {

@@ -20,7 +20,7 @@ import scala.jdk.javaapi.OptionConverters;
 
 /**
  * The durable state that holds a projection's offset. Call {@link #load} first, and make one call
- * at a time. A change fails if somebody else has changed the state since it was loaded, or if the
+ * at a time. A change fails if another writer has changed the state since it was loaded, or if the
  * journal was restored since then.
  */
 public final class OffsetRecord<O> {
@@ -78,8 +78,8 @@ public final class OffsetRecord<O> {
   }
 
   /**
-   * Returns whether the projection was paused at the last load. Changing the offset keeps the
-   * pause.
+   * Returns whether the projection was paused at the last load. A paused projection stays paused
+   * when its offset is changed.
    */
   boolean isPaused() {
     return isPaused;

@@ -199,7 +199,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     isInterrupted = false;
     if (hasMoved) {
       hasMoved = false;
-      progress.forget(); // reset only now, so that a hanging handler shows as stuck until then
+      progress.forget(); // a hanging handler must be reported as stuck until the new run starts
     }
     try {
       Handler<E> handler = Objects.requireNonNull(plan.handlers().get(), "the handler is null");
@@ -259,7 +259,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
                           "The projection {} failed while it stopped",
                           Printable.of(plan.id().id()),
                           failure));
-      return goOn(); // store pending offset changes first, for a restart on another node
+      return goOn(); // stores any pending offset changes before the actor stops
     }
     if (isInterrupted) {
       return goOn(); // ignore any failure, since a permanent one will recur after the restart

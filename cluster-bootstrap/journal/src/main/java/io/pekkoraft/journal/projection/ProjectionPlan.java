@@ -64,7 +64,10 @@ public record ProjectionPlan<O, E>(
           section.getDouble("random-factor"));
     }
 
-    /** Returns the delay after the given number of failures. {@code random} is between 0 and 1. */
+    /**
+     * Returns the delay before a restart, which doubles with each earlier failure. {@code random}
+     * is between 0 and 1.
+     */
     Duration delay(int earlierFailures, double random) {
       double nanos = Math.min((double) max.toNanos(), min.toNanos() * Math.pow(2, earlierFailures));
       return Duration.ofNanos((long) (nanos * (1 + random * randomFactor)));

@@ -13,9 +13,10 @@ import org.apache.pekko.projection.BySlicesSourceProvider;
 /**
  * Keeps a projection from storing an offset after a partition that it reads was restored. With
  * version 1 of the journal's state machine, new events in the restored partition could get offsets
- * below the stored one, and the projection would skip them. {@link OffsetRecord} already checks the
- * partition that stores the offset. So this class is needed only if the projection reads its events
- * entirely from other partitions.
+ * below the stored offset, and the projection would skip them. {@link OffsetRecord} already detects
+ * a restore of the partition that stores the offset. Watching one source partition is enough (see
+ * {@link #of}), so this class is needed only if the projection reads no events from the partition
+ * that stores its offset.
  */
 final class SourceEpoch {
   private final JournalClient source;
@@ -27,9 +28,9 @@ final class SourceEpoch {
 
   /**
    * Returns a {@code SourceEpoch} if the projection needs one. It watches only one of the
-   * partitions that the projection reads. That is enough, because offsets are times on the
-   * partitions' clocks, and a query emits an offset only after the clocks of all its partitions
-   * have passed it.
+   * partitions that the projection reads. That is enough, because an offset is a time, and a query
+   * emits it only after the clocks of all its partitions have passed that time. Unless the watched
+   * partition is restored, its clock therefore stays ahead of the stored offset.
    */
   static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
     List<JournalClient> sources =

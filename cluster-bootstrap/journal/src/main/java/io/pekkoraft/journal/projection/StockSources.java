@@ -4,9 +4,10 @@ import java.util.Set;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 
 /**
- * Recognizes Pekko's built-in source providers, which return a query's stream unchanged. Only with
- * these can an unreadable event be skipped safely. A custom provider may drop buffered events when
- * the query fails, or may use offsets that differ from the journal's.
+ * Recognizes Pekko's built-in source providers, which return a query's stream unchanged. A
+ * projection can safely skip an unreadable event only if it uses one of these providers. A custom
+ * provider may drop buffered events when the query fails, or may use offsets that differ from the
+ * journal's.
  */
 final class StockSources {
   /**

@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /**
  * Reads the fields that {@link FieldOutput} wrote. Every method throws {@link
- * IllegalArgumentException} for malformed bytes, and checks a length before it allocates.
+ * IllegalArgumentException} for malformed bytes, and validates each length that it reads before it
+ * allocates memory of that size.
  */
 public final class FieldInput {
   private static final char REPLACEMENT = 0xfffd;
@@ -82,7 +83,10 @@ public final class FieldInput {
     return items;
   }
 
-  /** Reads the first byte of a command, a query or an answer. */
+  /**
+   * Reads and checks the format version, which is the first byte of a command, a query or an
+   * answer.
+   */
   public FieldInput expectVersion() {
     int version = getByte();
     if (version != JournalLimits.VERSION) {

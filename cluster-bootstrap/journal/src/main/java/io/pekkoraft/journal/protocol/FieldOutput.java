@@ -35,7 +35,10 @@ public final class FieldOutput {
     return this;
   }
 
-  /** Writes 32 bits in one to five bytes of seven bits each, the lowest bits first. */
+  /**
+   * Writes an int as one to five bytes. Each byte carries seven bits of the value, and the lowest
+   * bits come first.
+   */
   public FieldOutput putVarint(int value) {
     int rest = value;
     for (; (rest & ~0x7f) != 0; rest >>>= 7) {

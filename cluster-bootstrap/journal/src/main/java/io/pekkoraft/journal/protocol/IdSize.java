@@ -1,8 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
 /**
- * The number and total size of the items, such as events, that one page of a query has counted for
- * a persistence id. The last counted item has the sequence number {@code lastNumber}.
+ * The number and total size of the items, such as events, that a persistence id has stored. It
+ * covers only the items that were counted for one page of a query's answer. The last counted item
+ * has the sequence number {@code lastNumber}.
  */
 public record IdSize(String persistenceId, long lastNumber, long items, long bytes) {
   public IdSize plus(IdSize later) {

@@ -10,8 +10,9 @@ import java.util.List;
  * @param micros the sender's time of day, in microseconds since 1970
  * @param epoch the only epoch in which the command can be appended to the log, or 0 if the sender
  *     does not know the epoch
- * @param epochCount the value that the sender's request counter had when the sender last noticed a
- *     new epoch, or 0 if it has never seen the epoch change
+ * @param epochCount the value of the counter with which the sender numbers its requests, at the
+ *     moment when the sender last noticed a new epoch. It is 0 if the sender has never seen the
+ *     epoch change
  */
 public record JournalBatch(
     long bootId, long micros, long epoch, long epochCount, List<JournalOperation> operations) {

@@ -17,7 +17,10 @@ public final class JournalLimits {
   /** The maximum number of parts in one snapshot. */
   public static final int SNAPSHOT_PARTS = 1 << 16;
 
-  /** How far a sender's time may be ahead of the clocks that the voters have reported. */
+  /**
+   * How far the time in a command may be ahead of the voters' clocks, which the voters report
+   * through the log.
+   */
   public static final long LEAD_MICROS = 60_000_000;
 
   /** The entity type of the durable states that hold the offsets of projections. */

@@ -50,7 +50,7 @@ public sealed interface JournalOperation
   }
 
   /**
-   * Returns whether the value of a {@code DONE} result is the time on the partition's clock.
+   * Returns whether this operation's {@code DONE} result carries the time on the partition's clock.
    * Version 1 of the state machine returns 0 instead of that time.
    */
   default boolean isAnsweredWithClock() {
@@ -109,8 +109,8 @@ public sealed interface JournalOperation
     public static final String NO_ID = "(clock)";
 
     /**
-     * The latest valid time. No clock normally reaches it, and 2^50 more stamps can follow it
-     * before they overflow.
+     * The latest valid time. No clock normally reaches it. After it, the partition can still assign
+     * 2^50 stamps before a stamp overflows a {@code long}.
      */
     private static final long LATEST = Stamps.LATEST_MICROS / 4 * 7;
 
@@ -130,7 +130,8 @@ public sealed interface JournalOperation
   }
 
   /**
-   * A voter's report of its clock and its disk. It does not advance the partition's clock.
+   * A voter's report of its time of day and of whether its disk is nearly full. It does not advance
+   * the partition's clock.
    *
    * @param epoch the only epoch in which the report can be appended to the log
    * @param voters the number of voters that send reports, which are all voters except witnesses
@@ -162,7 +163,7 @@ public sealed interface JournalOperation
 
   /**
    * Makes the sending process the owner of a persistence id, which fences off the entity's
-   * instances in other processes. The result has the id's highest sequence number.
+   * instances in other processes. The result contains the id's highest sequence number.
    */
   record Open(String persistenceId, long count) implements JournalOperation {
     public Open {

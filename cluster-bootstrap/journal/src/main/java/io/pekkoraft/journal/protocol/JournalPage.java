@@ -7,8 +7,9 @@ import java.util.function.Function;
  * The answer to a query. A page may be empty even if more items follow, because a member does only
  * a limited amount of work for one page.
  *
- * @param next the start of the next page. For a query by {@linkplain Stamps stamps}, pass it as
- *     {@code after}. For the events of one id, pass it as {@code from}
+ * @param next the position at which the next page starts. To continue a query by {@linkplain Stamps
+ *     stamps}, pass it as the next query's {@code after}. To continue reading the events of one id,
+ *     pass it as the next query's {@code from}
  * @param atEnd whether the journal had nothing more in the range that was asked for
  * @param last for a query by stamps, an upper bound on the stamps stored so far. Every item stored
  *     later will have a greater stamp. For the events of one id, the id's highest sequence number

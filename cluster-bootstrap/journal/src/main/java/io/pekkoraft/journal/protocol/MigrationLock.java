@@ -6,7 +6,7 @@ package io.pekkoraft.journal.protocol;
  * @param generation how many times the lock has changed
  * @param holder the boot id of the client that last changed the lock
  * @param other names the plug-ins that are the source of the import or the target of the export. It
- *     is set only until the copy is complete
+ *     is empty once all data has been copied
  */
 public record MigrationLock(Mode mode, long generation, long holder, String other) {
   public static final MigrationLock INITIAL = new MigrationLock(Mode.OPEN, 0, 0, "");
@@ -14,7 +14,10 @@ public record MigrationLock(Mode mode, long generation, long holder, String othe
   /** Determines which requests the journal accepts. */
   public enum Mode {
     OPEN,
-    /** Only the holder writes, and queries are refused because they would skip events. */
+    /**
+     * Only the holder may write. Queries are refused, because they would skip events that are
+     * imported later with lower offsets.
+     */
     IMPORT,
     /** All writes are refused. */
     EXPORT

@@ -64,7 +64,10 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /** Raises the highest sequence number of an id whose last event is deleted. */
+  /**
+   * Raises the highest sequence number of an id whose last event was deleted in the source journal,
+   * and therefore cannot be imported.
+   */
   record ImportHighest(String persistenceId, long highest) implements MigrationOperation {
     public ImportHighest {
       check(persistenceId, 0, highest);
@@ -76,7 +79,7 @@ public sealed interface MigrationOperation extends JournalOperation {
     }
   }
 
-  /** Stores a durable state in place of any other revision. */
+  /** Stores a durable state, and replaces any revision of it that the journal already has. */
   record ImportState(EntityState state) implements MigrationOperation {
     public ImportState {
       check(state.persistenceId(), state.stamp(), state.revision());

@@ -35,7 +35,7 @@ public record OffsetGap(Cause cause, long after, long upTo) {
 
   /**
    * Returns a copy of the list with an added {@code RESTORE} gap. Adjacent gaps are merged, so that
-   * a query can continue from a gap's {@code after} without landing in another gap.
+   * the time {@code after}, from which a query can continue, never lies in the preceding gap.
    */
   public static List<OffsetGap> withLost(List<OffsetGap> gaps, long after, long upTo) {
     List<OffsetGap> next = new ArrayList<>(gaps);

@@ -80,9 +80,9 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for the {@link RecentWrites} after a log index. The page's {@code next} is the index from
-   * which the member has a record of every write, or 0 if it has not begun to record writes.
-   * Members that run release 0.3.0 reject this query.
+   * Asks for the {@link RecentWrites} after a log index. The member has recorded every write from
+   * the index in the page's {@code next} onwards. That index is 0 if the member has not begun to
+   * record writes. Members that run release 0.3.0 reject this query.
    */
   record WritesAfter(long index) implements PageQuery {
     @Override
@@ -103,8 +103,8 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for an id's {@link StampedEvent}s in an inclusive range of sequence numbers. {@code max}
-   * may be 0.
+   * Asks for an id's {@link StampedEvent}s in an inclusive range of sequence numbers. The page
+   * holds at most {@code max} events, and {@code max} may be 0.
    */
   record EventsOf(String persistenceId, long from, long to, int max) implements PageQuery {
     public EventsOf {
@@ -157,9 +157,9 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for the newest selected snapshot: a {@link SnapshotHeader}, followed by the bytes of part
-   * 0. If the page is empty and not at the end, ask again with the page's {@code next} as the
-   * maximum sequence number.
+   * Asks for the newest snapshot that matches the criteria. The answer is a {@link SnapshotHeader},
+   * followed by the bytes of the snapshot's first part. If the page is empty and not at the end,
+   * ask again with the page's {@code next} as the maximum sequence number.
    */
   record SnapshotOf(String persistenceId, SnapshotCriteria criteria) implements PageQuery {
     public SnapshotOf {
@@ -215,7 +215,7 @@ public sealed interface PageQuery {
   /**
    * Asks a table for the ids that begin with a prefix. They are returned as {@link ScannedId}s, in
    * key order. Ids whose data is deleted may be included, and are marked as deleted. Members that
-   * run release 0.3.0 reject this query and those declared below it.
+   * run release 0.3.0 reject this query, and all queries that follow it in this file.
    */
   record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
     public IdsIn {
@@ -230,7 +230,7 @@ public sealed interface PageQuery {
     }
   }
 
-  /** Asks for {@link IdSize}s, starting after the given item like a {@link Scan}. */
+  /** Asks for {@link IdSize}s. As in a {@link Scan}, the page starts after the given item. */
   record SizesIn(Table table, String afterId, long afterNumber) implements PageQuery {
     @Override
     public void write(FieldOutput out) {
@@ -253,7 +253,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks for a flag that says whether an id has a snapshot, or parts of an unfinished one. The page
-   * is empty if the id has neither, and no snapshot was ever saved or deleted for it.
+   * is empty if the id has neither of these and has never saved or deleted a snapshot.
    */
   record SnapshotTraces(String persistenceId) implements PageQuery {
     public SnapshotTraces {

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The division of a journal's slices among its partitions, which are numbered from 0. The group
- * names contain the partition count. So a process that is configured with a different count cannot
- * reach any partition, and the count does not have to be checked in each command.
+ * The division of a journal's slices among its partitions, which are numbered from 0. The name of
+ * each partition's group contains the number of partitions. So a process that is configured with a
+ * different count cannot reach any partition, and the count does not have to be checked in each
+ * command.
  *
  * @param journal the value of {@code pekko-raft.journal.group}
  */

@@ -6,8 +6,8 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 
 /**
- * The id of a projection. It replaces {@code ProjectionId}, because Pekko Projections is an
- * optional dependency.
+ * The id of a projection. It is used in place of Pekko's {@code ProjectionId}, because Pekko
+ * Projections is an optional dependency.
  */
 public record ProjectionName(String name, String key) {
   public static final String PREFIX = JournalLimits.PROJECTION_TYPE + "|";

@@ -19,8 +19,8 @@ public final class RecentWrites {
   private static final int COMPARED = 8;
 
   /**
-   * Says that the command at a log index wrote to the topic with this {@link Topic#name}, in this
-   * slice.
+   * One write: the command at the log index {@code index} wrote to the topic {@code name} in the
+   * given slice.
    */
   public record Write(long index, long name, int slice) {
     public void write(FieldOutput out) {

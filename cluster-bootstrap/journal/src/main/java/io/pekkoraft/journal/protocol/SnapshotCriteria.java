@@ -16,7 +16,7 @@ public record SnapshotCriteria(
     return new SnapshotCriteria(minSequenceNr, max, minTimestamp, maxTimestamp);
   }
 
-  /** Leaves out the snapshots with a lower sequence number. */
+  /** Returns criteria that also exclude the snapshots below the given sequence number. */
   public SnapshotCriteria notBelow(long sequenceNr) {
     return new SnapshotCriteria(
         Math.max(minSequenceNr, sequenceNr), maxSequenceNr, minTimestamp, maxTimestamp);

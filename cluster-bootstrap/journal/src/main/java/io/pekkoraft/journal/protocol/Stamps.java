@@ -2,8 +2,9 @@ package io.pekkoraft.journal.protocol;
 
 /**
  * A stamp is the position of an event or a state change in the journal: {@code micros * 1024 +
- * slice}. Stamps are positive and unique, and grow in the order of the log. The microseconds follow
- * the writers' clocks, but never go back.
+ * slice}. Stamps are positive and unique, and grow in the order of the log. The value {@code
+ * micros} is the time in microseconds since 1970. It follows the writers' clocks, but never goes
+ * back.
  *
  * <p>An imported event that keeps its original offset has that offset in place of the microseconds.
  * Such events cannot be found by time of day.

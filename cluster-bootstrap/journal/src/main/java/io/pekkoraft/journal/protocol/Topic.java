@@ -2,8 +2,8 @@ package io.pekkoraft.journal.protocol;
 
 /**
  * Selects the writes that a live query waits for, by a name and an inclusive range of slices. The
- * name is the hash of a persistence id, a tag or an entity type, so collisions can cause spurious
- * wake-ups.
+ * name is the hash of a persistence id, a tag or an entity type, so a hash collision can wake a
+ * query needlessly.
  */
 public record Topic(long name, int minSlice, int maxSlice) {
   private static final int ID = 1;

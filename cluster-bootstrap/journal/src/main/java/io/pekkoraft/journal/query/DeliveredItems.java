@@ -5,10 +5,10 @@ import scala.collection.immutable.Map;
 import scala.collection.immutable.Map$;
 
 /**
- * Remembers the events or state changes that a query has delivered with its latest timestamp, by id
- * and sequence number. There can be several, because different partitions can each store an item in
- * the same microsecond. A {@code TimestampOffset} must list them all, or a resumed query would
- * deliver them again.
+ * Remembers the id and sequence number of each item (an event or a state change) that has the
+ * latest timestamp that a query has delivered. There can be several such items, because different
+ * partitions can each store an item in the same microsecond. A {@code TimestampOffset} must list
+ * them all, or a resumed query would deliver them again.
  */
 final class DeliveredItems {
   private static final Map<String, Object> NONE = Map$.MODULE$.empty();

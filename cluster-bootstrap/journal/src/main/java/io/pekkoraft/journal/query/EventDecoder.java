@@ -57,8 +57,8 @@ final class EventDecoder {
 
   /**
    * Returns an envelope for each event that the adapter produces from the stored event. Only the
-   * last envelope's offset lies after the stored event, so a reader that stops between the
-   * envelopes misses none of them.
+   * last envelope has an offset that lies after the stored event. A reader that resumes from an
+   * earlier envelope's offset therefore gets all of the envelopes again, and misses none.
    */
   List<EventEnvelope> envelopes(Decoded decoded, DeliveredItems delivered) {
     StampedEvent stored = decoded.stored();

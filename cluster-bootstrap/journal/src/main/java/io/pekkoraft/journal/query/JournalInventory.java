@@ -121,8 +121,8 @@ public final class JournalInventory {
   }
 
   /**
-   * Returns the {@linkplain Stamps stamp} of the last selected event, or 0 if there is none.
-   * Selected events that are stored later will get higher stamps.
+   * Returns the {@linkplain Stamps stamp} of the last event that matches the selection, or 0 if
+   * there is none. Matching events that are stored later will get higher stamps.
    */
   public static CompletionStage<Long> lastStamp(JournalClients clients, StampSelection selection) {
     List<JournalClient> partitions = clients.ofSlices(selection.minSlice(), selection.maxSlice());

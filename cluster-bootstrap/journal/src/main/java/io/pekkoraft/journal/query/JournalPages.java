@@ -25,7 +25,10 @@ final class JournalPages {
   private final QuerySettings settings;
   private final Executor executor;
 
-  /** One limit per partition, so that an unavailable partition cannot block all queries. */
+  /**
+   * Each partition has its own limit on concurrent reads, so that an unavailable partition cannot
+   * block all queries.
+   */
   private final Map<JournalClient, ReadSlots> slots = new ConcurrentHashMap<>();
 
   JournalPages(JournalClients clients, QuerySettings settings, Executor executor) {

@@ -32,13 +32,17 @@ import org.slf4j.LoggerFactory;
  * with a lower offset can arrive later.
  *
  * <p>If a partition's clock is behind a buffered item or the query's offset, the stage sends a
- * command that advances the clock. A mere difference between the partitions' clocks causes no
- * command, so queries of an idle journal write nothing. The stage reads only on demand.
+ * command that advances the clock. It sends no command merely because the partitions' clocks
+ * differ, so queries of an idle journal write nothing. The stage reads only when there is
+ * downstream demand.
  */
 final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(MergeStage.class);
 
-  /** A query by stamps, with the partitions that can have its items. */
+  /**
+   * A query that reads items in the order of their stamps, and the partitions that may store those
+   * items.
+   */
   record Input<T>(PagedQuery<T> query, List<JournalClient> partitions, ToLongFunction<T> stampOf) {}
 
   private final Outlet<List<T>> out = Outlet.create("MergeStage.out");
@@ -188,7 +192,8 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
 
       /**
        * Sends the next request that is needed to read the partition up to the given stamp. If the
-       * partition has already been read that far, this goes on to its newer items.
+       * partition has already been read that far, the method continues with the partition's newer
+       * items.
        */
       void reach(long needed) {
         if (!isIdle() || cursor.isFull()) {

@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the start offset of a query. The <em>issuer</em> of an offset is the partition that stored
- * its item. An offset in an {@link OffsetGap} of its issuer is refused. An offset in a gap of
- * another partition causes only a warning, because the issuer may have kept working while that
- * partition was down.
+ * the event or state change at that offset. An {@link OffsetGap} is a range of offsets that a
+ * restore, a recovery or an import has made invalid. An offset in a gap of its issuer is refused.
+ * An offset in a gap of another partition causes only a warning, because the issuer may have kept
+ * working while that partition was down.
  */
 final class OffsetCheck<T> {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);
@@ -34,7 +35,8 @@ final class OffsetCheck<T> {
 
   /**
    * @param partitions the partitions that the query reads
-   * @param ofImport the kind of import gap that applies to the query: events or states
+   * @param ofImport the kind of gap that invalidates this query's offsets after an import: {@code
+   *     IMPORTED_EVENTS} or {@code IMPORTED_STATES}
    */
   OffsetCheck(
       JournalClients clients,
@@ -50,11 +52,11 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns a query that checks the offset when it first reads from the issuer. Only a query's
-   * first read of a partition is linearizable, which is how this method recognizes it. If the query
-   * never reads from the issuer, nothing is checked, so the query never waits for an unrelated
-   * partition. The check runs after the read, so that a restore just before the read cannot go
-   * unnoticed.
+   * Returns a query that checks the offset when it first reads from the issuer. This method
+   * recognizes the first read of a partition by its consistency, because only that read is
+   * linearizable. If the query never reads from the issuer, nothing is checked, so the query never
+   * waits for an unrelated partition. The check runs after the read, so that a restore just before
+   * the read cannot go unnoticed.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(
@@ -109,8 +111,8 @@ final class OffsetCheck<T> {
   /**
    * Warns if the offset lies in a gap that a restore or a recovery has left in a partition other
    * than the issuer. The query's consumer may have seen events that this partition has lost. The
-   * consumer may also miss an unconfirmed event that the partition's former majority had dropped,
-   * but that the recovery has kept.
+   * consumer may also miss an event: a recovery can keep an unconfirmed event that the partition
+   * had discarded, and that event can lie before the offset.
    */
   private CompletionStage<?> warnIfSetBack(JournalClient other) {
     long offset = Stamps.micros(start.reached());
@@ -155,8 +157,9 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns the partition's gaps. After a restore, only the next command records the new gap. If
-   * there has been no such command yet, this method adds that gap to the result.
+   * Returns the partition's gaps. After a restore, the new gap is not recorded until the partition
+   * applies its next command. If there has been no such command yet, this method adds that gap to
+   * the result.
    */
   private static List<OffsetGap> gapsOf(JournalPage<PartitionCondition> page) {
     List<OffsetGap> gaps = new ArrayList<>();

@@ -18,7 +18,7 @@ enum OffsetFormat {
   SEQUENCE,
   TIMESTAMP;
 
-  /** Returns the offset at which a query continues with the next item. */
+  /** Returns the offset from which a query continues after the item with this stamp. */
   Offset after(long stamp, Map<String, Object> seen) {
     if (this == SEQUENCE) {
       return Offset.sequence(Stamps.offsetOf(stamp));
@@ -27,7 +27,7 @@ enum OffsetFormat {
     return new TimestampOffset(time, time, seen);
   }
 
-  /** Returns the offset at which a query delivers this item again. */
+  /** Returns the offset from which a query delivers the item with this stamp again. */
   Offset before(long stamp, Map<String, Object> seen) {
     return this == SEQUENCE ? Offset.sequence(Stamps.offsetOf(stamp) - 1) : after(stamp, seen);
   }

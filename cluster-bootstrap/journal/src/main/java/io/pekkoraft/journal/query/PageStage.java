@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Emits the pages of a query of one group. It reads only on demand, one page at a time, so a slow
- * consumer costs no memory. The group keeps no state for the query, so a read can be retried at any
- * member. If the journal is unavailable, the stage waits indefinitely, because a delay never makes
- * it miss events. It fails if the epoch changes, because the journal may then have lost events that
- * were already delivered.
+ * Emits the pages of a query of one group. It reads one page at a time, and only when there is
+ * downstream demand, so pages do not pile up for a slow consumer. The group keeps no state for the
+ * query, so a read can be retried at any member. If the journal is unavailable, the stage waits
+ * indefinitely, because a delay never makes it miss events. It fails if the epoch changes, because
+ * the journal may then have lost events that were already delivered.
  */
 final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
  * @param topic the writes that can add items to the result
  * @param start the position for the first page
  * @param end the last position of interest
- * @param reached the position that the journal must have reached when the stream starts
+ * @param reached the position that the journal must have reached when the stream starts. Otherwise
+ *     the query's start offset is invalid
  */
 record PagedQuery<T>(
     String name, Topic topic, Reader<T> reader, long start, long end, long reached) {

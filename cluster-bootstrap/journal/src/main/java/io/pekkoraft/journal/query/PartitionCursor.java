@@ -11,7 +11,10 @@ import java.util.function.ToLongFunction;
  * partitions. Positions are stamps, which order all items of the journal.
  */
 final class PartitionCursor<T> {
-  /** The number of buffered pages. With only one, the partitions could not be read in parallel. */
+  /**
+   * The maximum number of buffered pages. With only one page for each partition, the partitions
+   * could not be read in parallel.
+   */
   private static final int PAGES = 2;
 
   private final ToLongFunction<T> stampOf;
@@ -26,7 +29,10 @@ final class PartitionCursor<T> {
   /** The partition's last stamp according to the latest answer. */
   long last;
 
-  /** Whether the partition has answered. The index and the epoch come from the latest answer. */
+  /**
+   * Whether the partition has answered a read. If so, {@link #index} and {@link #epoch} come from
+   * its latest answer.
+   */
   boolean hasAnswer;
 
   long index;

@@ -2,7 +2,10 @@ package io.pekkoraft.journal.query;
 
 /** Determines whether a query's stream completes. */
 public enum QueryMode {
-  /** The stream completes after the items that were stored when it started. */
+  /**
+   * The stream completes after it has delivered the items that the journal held when the stream
+   * started.
+   */
   CURRENT,
   /** The stream continues with new items. */
   LIVE

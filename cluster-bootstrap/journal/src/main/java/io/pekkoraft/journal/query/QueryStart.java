@@ -13,8 +13,8 @@ import org.apache.pekko.persistence.query.TimestampOffset;
  *
  * @param after the query reads the stamps above this one
  * @param reached a stamp that the journal must have reached for the offset to be valid
- * @param seen the ids and sequence numbers of the already delivered items whose stamps lie in the
- *     first microsecond that the query reads
+ * @param seen the ids and sequence numbers of the items that were already delivered. It lists only
+ *     the items in the first microsecond that the query reads
  */
 record QueryStart(long after, long reached, Map<String, Long> seen) {
   static final QueryStart BEGINNING = new QueryStart(0, 0, Map.of());
@@ -51,8 +51,8 @@ record QueryStart(long after, long reached, Map<String, Long> seen) {
     }
     long first = Stamps.of(time.getEpochSecond() * 1_000_000 + time.getNano() / 1000, 0);
     Map<String, Long> seen = offset.getSeen();
-    // If the offset lists no seen ids, the caller has made it up from a time. Such an offset is
-    // allowed to lie after the latest event.
+    // If the offset lists no seen ids, the caller has built it from a point in time instead of
+    // taking it from an envelope. Such an offset is allowed to lie after the latest event.
     return new QueryStart(Math.max(0, first - 1), seen.isEmpty() ? 0 : first, seen);
   }
 

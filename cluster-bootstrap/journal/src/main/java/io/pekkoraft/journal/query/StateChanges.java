@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queries of durable state, shared by the Java and Scala stores. Only the latest revision is
- * stored, so a {@code current} query omits a state that changes after the query starts and before
- * it is read. If the query included such changes, it might never complete.
+ * stored, so a {@code current} query omits a state that changes after the query has started but
+ * before the query reaches that state. If the query included such changes, it might never complete.
  */
 final class StateChanges {
 

@@ -71,8 +71,8 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
   }
 
   /**
-   * Verifies the manifest by opening the checkpoint. A running database never reads its manifest,
-   * so it cannot detect damage there.
+   * Verifies RocksDB's manifest by opening the checkpoint as a database. A running database never
+   * reads its manifest, so it would not notice that the manifest is damaged.
    */
   static void verifyManifest(Path checkpoint) throws RocksDBException, IOException {
     Set<Path> unlisted = new HashSet<>(tablesOf(checkpoint));
@@ -82,8 +82,8 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
       copy.getLiveFilesMetaData()
           .forEach(table -> unlisted.remove(Path.of(checkpoint.toString(), table.fileName())));
     }
-    // RocksDB treats a record with a damaged length as the end of the manifest, and silently
-    // opens an earlier state.
+    // RocksDB treats a record with a damaged length as the end of the manifest, and silently opens
+    // an earlier state. Table files that the manifest does not list reveal such damage.
     if (!unlisted.isEmpty()) {
       throw new RocksDBException(
           "the manifest lacks " + unlisted.iterator().next().getFileName(),

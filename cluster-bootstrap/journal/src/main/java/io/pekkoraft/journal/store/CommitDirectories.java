@@ -124,9 +124,9 @@ final class CommitDirectories {
   }
 
   /**
-   * Removes all commits but the last, including unfinished ones. First makes the last commit
-   * durable, because the call that added that commit may have failed, or been killed with its
-   * process, before it did so.
+   * Removes all commits but the last, including unfinished ones. It first makes the last commit
+   * durable, because an error or a crash may have interrupted that commit before its new name was
+   * flushed.
    */
   void settle() throws IOException {
     disk.flush(root);

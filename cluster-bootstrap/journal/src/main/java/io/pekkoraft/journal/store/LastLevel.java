@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that compactions drop deleted values in a new store. RocksDB merges an old file into the
- * next level only if a deeper level is in use. With only level 0, it rewrites each file separately,
- * so a tombstone is never merged with the value that it deletes.
+ * Ensures that compactions drop deleted values in a new store. RocksDB's periodic compaction merges
+ * an old file into the next level only if a deeper level already has files. If all files are in
+ * level 0, RocksDB rewrites each file separately, so a tombstone is never merged with the value
+ * that it deletes.
  */
 final class LastLevel {
   private static final Logger LOG = LoggerFactory.getLogger(LastLevel.class);

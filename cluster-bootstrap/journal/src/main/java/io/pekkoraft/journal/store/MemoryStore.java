@@ -42,7 +42,10 @@ public final class MemoryStore implements OrderedStore {
   /** Increases when the views captured so far become invalid. */
   private int generation;
 
-  /** The number of the latest prepared commit. A prepared commit with any other number fails. */
+  /**
+   * The number of the latest prepared commit. Completing a prepared commit with any other number
+   * fails.
+   */
   private long preparedNumber;
 
   private boolean closed;

@@ -55,14 +55,15 @@ public interface OrderedStore extends StoreView {
    * position up to which the Raft log has been applied to the store.
    *
    * @throws IOException if the commit is not known to be durable. The store keeps the writes, and
-   *     the call may be repeated. A rollback returns to either this commit or the one before
+   *     the call may be repeated. After such a failure, a rollback returns to either this commit or
+   *     the one before
    */
   void commit(byte[] place) throws IOException;
 
   /**
    * Begins a {@link #commit} of the writes so far. Another thread may complete it while the caller
    * continues to read and write. If the store is committed, rolled back, restored or closed
-   * meanwhile, the prepared commit is either completed first or fails.
+   * meanwhile, the prepared commit either completes before that operation or fails.
    */
   PreparedCommit prepareCommit(byte[] place) throws IOException;
 
@@ -90,10 +91,16 @@ public interface OrderedStore extends StoreView {
    */
   CapturedFiles captureFiles() throws IOException;
 
-  /** Like {@link #replaceAll}, with files that a store has captured. */
+  /**
+   * Like {@link #replaceAll}, but takes the new contents from the files that {@link #captureFiles}
+   * has returned for a store.
+   */
   void restoreFiles(List<StateFile> files) throws IOException;
 
-  /** Returns the immutable files that the store has now. Any thread may call this method. */
+  /**
+   * Returns the store's present immutable files. A snapshot transfer need not fetch these files
+   * again. Any thread may call this method.
+   */
   default List<Path> reusableFiles() throws IOException {
     return List.of();
   }

@@ -27,7 +27,7 @@ final class PendingWrites {
 
   private final Map<byte[], Write> writes = new TreeMap<>(Arrays::compareUnsigned);
 
-  /** An upper bound for the size of the records. */
+  /** An upper bound for the size of the buffered writes in a WriteBatch. */
   private int bytes;
 
   void add(byte[] key, byte @Nullable [] value) {

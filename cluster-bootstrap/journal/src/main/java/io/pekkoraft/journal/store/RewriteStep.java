@@ -9,11 +9,11 @@ import org.rocksdb.LiveFileMetaData;
 /**
  * One step of a purge, which removes deleted values from the disk by rewriting RocksDB's files. A
  * step covers a key range that ends at a file boundary in RocksDB's deepest level. That level has
- * most of the data, and none of its files is then rewritten twice.
+ * most of the data, and this boundary ensures that no two steps rewrite the same file in it.
  *
- * <p>A purge rewrites all files, because RocksDB cannot say which hold deleted values. The store is
- * committed between the steps to free disk space, because the replaced files stay on disk while the
- * store's latest commit refers to them.
+ * <p>A purge rewrites all files, because RocksDB cannot say which files hold deleted values. The
+ * replaced files stay on disk while the store's latest commit refers to them, so the store is
+ * committed between the steps to free that space.
  *
  * @param last the last key of the step; null if the step reaches the end
  * @param bytes the size of the step's files in the deepest level

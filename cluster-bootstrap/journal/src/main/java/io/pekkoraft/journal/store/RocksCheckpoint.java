@@ -70,7 +70,10 @@ final class RocksCheckpoint {
     files = live;
   }
 
-  /** Polls, because RocksDB cannot wait for a flush without starting another. */
+  /**
+   * Waits for the flush by polling, because RocksDB cannot wait for one flush without starting
+   * another.
+   */
   private void awaitFlush() throws RocksDBException {
     for (int polls = 0; rocks.getLongProperty("rocksdb.num-immutable-mem-table") > 0; polls++) {
       if (polls == MAX_POLLS

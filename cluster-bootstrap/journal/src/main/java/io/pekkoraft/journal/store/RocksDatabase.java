@@ -127,7 +127,10 @@ final class RocksDatabase implements AutoCloseable {
         });
   }
 
-  /** Called between two writes, and only after the previous checkpoint has ended. */
+  /**
+   * Begins a checkpoint. Call this only when no write is in progress and the previous checkpoint
+   * has ended.
+   */
   RocksCheckpoint beginCheckpoint() {
     synchronized (checkpointLock) {
       RocksCheckpoint checkpoint = call(() -> new RocksCheckpoint(rocks, this::isClosed));
@@ -144,8 +147,8 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Checks that a checkpoint can be opened. This has to be known first, because the previous commit
-   * and part of the Raft log are deleted once the checkpoint is committed.
+   * Checks that a checkpoint can be opened. The check must precede the commit, because the previous
+   * commit and part of the Raft log are deleted once the checkpoint is committed.
    */
   void verifyCheckpoint(Path directory) {
     run(() -> CheckpointFiles.verifyManifest(directory));
@@ -171,7 +174,7 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Rewrites a few files without the deleted and overwritten values, and removes the old files.
+   * Rewrites a few files to drop their deleted and overwritten values, and removes the old files.
    *
    * @return the key from which to go on, or null at the end
    */
@@ -205,7 +208,7 @@ final class RocksDatabase implements AutoCloseable {
             rocks.compactRange(rocks.getDefaultColumnFamily(), first, last, all);
           }
         });
-    awaitReaders(); // a scan keeps the files that it began with
+    awaitReaders(); // an open scan keeps the old files from being deleted
     run(
         () -> {
           rocks.disableFileDeletions();
@@ -227,8 +230,8 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the corruption detected so far, or null. Corruption that a compaction finds is not
-   * detected here until the next write fails.
+   * Returns the corruption detected so far, or null. If a background compaction finds corruption,
+   * this method reports it only after the next write has failed.
    */
   @Nullable IOException damage() {
     return damage;

@@ -60,15 +60,15 @@ final class RocksOptions implements AutoCloseable {
             .setMaxWriteBufferNumber(MEMTABLES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)
-            // Limited, because the first read after a range deletion sorts all of the memtable's
-            // range deletions.
+            // The number of range deletions in a memtable is limited, because the first read after
+            // each new range deletion sorts them all.
             .setMemtableMaxRangeDeletions(RANGE_DELETIONS)
             .setTtl(settings.rewriteAfter().toSeconds())
             .setPeriodicCompactionSeconds(settings.rewriteAfter().toSeconds())
             .setMaxBackgroundJobs(4)
             // Each commit adds a small file with keys from the whole range, so each compaction of
-            // level 0 rewrites all of the next level. So compact after 12 files instead of
-            // RocksDB's default of 4.
+            // level 0 rewrites all of the next level. To make that rarer, compact after 12 files
+            // instead of RocksDB's default of 4.
             .setLevel0FileNumCompactionTrigger(12)
             .setLevel0SlowdownWritesTrigger(28)
             .setLevel0StopWritesTrigger(44)
