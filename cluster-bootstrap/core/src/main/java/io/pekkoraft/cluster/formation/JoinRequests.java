@@ -67,9 +67,9 @@ final class JoinRequests {
   }
 
   /**
-   * Whether the node was about to become a voter, and has not been removed since. If a learner has
-   * sent no request since this process started, it is assumed to be waiting for promotion, unless
-   * the log marks it as a permanent learner.
+   * Whether the node is waiting to become a voter, as far as this member knows. A removed node is
+   * not waiting. If a learner has sent no request since this process started, it is assumed to be
+   * waiting for promotion, unless the log marks it as a permanent learner.
    */
   boolean isAwaited(NodeId name, Configuration present) {
     Long incarnation = awaited.get(name);

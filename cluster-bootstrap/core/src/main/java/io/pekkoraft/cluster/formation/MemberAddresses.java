@@ -16,21 +16,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides which address of a member is used when the address book and the log disagree. The log is
  * out of date after a member has moved. The configured address is out of date after a member was
- * readmitted on another machine. So at first the log is used only for members that the book lacks.
- * A known address is replaced when the member does not answer there, and has just sent a message
- * from its logged or configured address.
+ * readmitted on another machine. Either source can be wrong, so at first the log is used only for
+ * members that the book lacks. A known address is replaced when the member does not answer there,
+ * and has just sent a message from its logged or configured address.
  */
 final class MemberAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
 
-  /** The number of unanswered rounds after which an address in the book counts as outdated. */
+  /** An address in the book counts as outdated after this many unanswered rounds of requests. */
   private static final int SILENT_ROUNDS = 3;
 
   private final NodeId self;
   private final MemberList list;
   private final AddressBook book;
 
-  /** The logged configuration of this node, and of each node that has answered. */
+  /** The configuration in this node's log, and in the log of each node that has answered. */
   private final Map<NodeId, Configuration> views = new HashMap<>();
 
   /** Nodes that have asked to join, and are not in any known configuration yet. */
@@ -140,8 +140,8 @@ final class MemberAddresses {
   }
 
   /**
-   * Returns how the logged configurations of other nodes list a member. The member's own log is
-   * ignored, because the member may not know that it was replaced.
+   * Returns the records of a member in the configurations that the other nodes have logged. The
+   * member's own log is ignored, because the member may not know that it was replaced.
    */
   private Stream<Member> logged(NodeId id) {
     return views.entrySet().stream()

@@ -154,9 +154,9 @@ final class MemberDiscovery {
   /**
    * If this member leads a recovered group, returns the addresses of the nodes that are not its
    * members, although the settings list them or the proposal {@linkplain Proposal#invites invites}
-   * them. These nodes must be told of the recovery, because they never ask as long as they are a
-   * majority of the replaced group. No other node is told, so that a test restore with a different
-   * member list cannot stop the original group.
+   * them. These nodes must be told of the recovery, because they never ask for the members while
+   * they still form a majority of the old group. No other node is told, so that a test restore with
+   * a different member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -178,9 +178,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * Announces the group to the node that founded it alone, without waiting for the {@code Pacer}.
-   * If that founder has lost its disk, it forms a second group. It must learn of the original group
-   * within an election timeout, or it will confirm writes that are later lost.
+   * Announces the group to the node that founded it alone, without waiting for the {@code Pacer},
+   * which makes the groups take turns to send requests. If that founder has lost its disk, it forms
+   * a second group. It must learn of the original group within an election timeout, or it will
+   * confirm writes that are later lost.
    */
   private void tellSoleFounder(FormationState state) {
     for (NodeId founder : foundersToTell(state)) {
@@ -213,9 +214,9 @@ final class MemberDiscovery {
 
   /**
    * Returns the members to which the group is announced periodically. They are the sole founder,
-   * and any nodes that the proposal {@linkplain Proposal#invites invites}. The settings of such a
-   * node may list no other member, so after a disk loss it would have no node to ask. While this
-   * member sleeps, it skips any member whose failure would wake it.
+   * and any nodes that the proposal {@linkplain Proposal#invites invites}. The settings of these
+   * nodes may list no other member, so after a disk loss they would have no node to ask. While this
+   * member sleeps, it skips the members that sleep too, because it wakes if one of them fails.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();
@@ -264,9 +265,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * Resumes the rounds after half the usual interval, which is soon enough for a founder that has
-   * lost its disk. The delay avoids needless rounds: with the default settings, a group that has
-   * woken only for its regular heartbeats is asleep again by then.
+   * Resumes the rounds of requests after half the usual interval. A founder that has lost its disk
+   * then still learns of the group in time. The delay avoids needless rounds: with the default
+   * settings, a group that has woken only for its regular heartbeats is asleep again by then.
    */
   void onWoken(FormationState state) {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));
@@ -348,7 +349,7 @@ final class MemberDiscovery {
     keepRounds(state);
   }
 
-  /** Handles a reply that a member of this group has sent from another address. */
+  /** Handles a reply that a member of this group has sent from an unexpected address. */
   void onReplyFrom(FormationState state, Identity teller, String process) {
     addresses.heard(teller, process, false);
     keepRounds(state);

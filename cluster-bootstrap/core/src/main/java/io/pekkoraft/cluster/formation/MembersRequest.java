@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param joins true if the sender has found the group and requests admission
  * @param learns true if the sender wants to remain a learner
  * @param returns true if the sender was a voter before it lost its data directory, and must become
- *     one again
+ *     a voter again
  * @param witness true if the sender stores neither commands nor state
  */
 @InternalApi

@@ -10,9 +10,9 @@ import java.util.Set;
  * Detects that this data directory is outdated, because the group has since readmitted the node
  * with another directory. That happens if the node was once started without its volume.
  *
- * <p>A single member that reports another directory may just be lagging. But this directory's
- * admission was committed, so a majority cannot have missed it. If a majority reports another
- * directory, that directory must therefore be newer.
+ * <p>A single member that reports another directory may just be lagging. But the entry that
+ * admitted this directory was committed, so every majority includes a member that has the entry. If
+ * a majority reports another directory, that directory must therefore have been admitted later.
  */
 final class OutdatedDirectoryCheck {
   private final Identity self;

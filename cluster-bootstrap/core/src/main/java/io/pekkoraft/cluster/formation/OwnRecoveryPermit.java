@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /**
  * Lets a typed persistent actor recover without waiting for Pekko's permit; see {@link
  * RecoveryPermits}. The actor grants itself a permit and later gets Pekko's too, so this
- * interceptor delivers only the first.
+ * interceptor delivers the first permit and drops the second.
  */
 final class OwnRecoveryPermit extends BehaviorInterceptor<Object, Object> {
   private boolean isGranted;

@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * The identity and initial members of a group. The group exists once all those members have
  * promised to form it.
  *
- * @param group the group's names and random incarnation
+ * @param group the names of the cluster and the group, and the group's random incarnation
  * @param configuration the first members, with the incarnations of their data directories, and a
  *     placeholder for each node that the proposal {@link #invites}
  */
@@ -26,8 +26,8 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
 
   /**
    * Whether the node is invited to join this group automatically, after it has set aside its data
-   * from the group that this one replaces. Nodes are invited when only some groups are restored or
-   * recovered. That way they can keep their other groups.
+   * from the group that this one replaces. Nodes are invited when only some of their groups are
+   * restored or recovered, so that they can keep the data of their other groups.
    */
   public boolean invites(NodeId id) {
     return admits(id, 0);

@@ -9,11 +9,11 @@ public enum Start {
   FORM,
   /** Look for the existing group, and never form it. */
   JOIN,
-  /** Look for the existing group, to replace this node's earlier member. */
+  /** Look for the existing group, and join it in place of this node's earlier member. */
   RETURN,
-  /** Run in the group that the stored events name. The log may still be empty. */
+  /** Run in the group named in the stored formation events. The Raft log may still be empty. */
   BEGIN,
-  /** Run in the group that the stored events name. An empty log means data loss. */
+  /** Run in the group named in the stored formation events. An empty Raft log means data loss. */
   RESUME,
   /** Look for the group, and form it only after a {@link Permission} has arrived. */
   WAIT_FOR_PERMISSION,

@@ -170,9 +170,9 @@ final class StartProcedure {
   }
 
   /**
-   * Called after each round of requests in which a founder has waited for reports of an existing
-   * group. The founder waits two rounds, and longer if a newly connected process has not had a full
-   * round to answer.
+   * Called after each round of requests while a founder waits to hear whether the group already
+   * exists. The founder waits for two rounds, or longer if a newly connected process has not had a
+   * full round to answer.
    */
   Optional<FormationEvent> onAnswersDue(FormationState state) {
     if (sender.haveAllHadTimeToAnswer()) {
@@ -195,8 +195,8 @@ final class StartProcedure {
   }
 
   /**
-   * Returns the founders. A {@link Permission} names them, but is lost in a restart. The stored
-   * promise to form the group is then used, because it names them too.
+   * Returns the founders, as named by the {@link Permission} or else by the settings. A permission
+   * is lost in a restart, so the founders are then taken from the stored promise to form the group.
    */
   private MemberList founders(FormationState state) {
     if (permitted != null) {

@@ -25,14 +25,14 @@ import org.apache.pekko.annotation.InternalApi;
  * data directory holds at most one promise ({@link BootstrapDecider}). A member promises only while
  * this rule returns {@link Start#FORM}. With {@code join}, that requires a permission, which names
  * the incarnation of the data directory and is kept only in memory. A wiped directory has a new
- * incarnation, so neither a restart nor a delayed message can renew the permission.
+ * incarnation, so neither a restart nor a delayed message can let it use an old permission.
  *
  * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data
  * loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the
  * backups, and by asking the reachable processes. A founder that finds evidence never promises, so
- * the group cannot be formed again. If no founder finds any, a second group can form. A founder
- * that lists only itself forms the group without asking. If an earlier group exists, the founder
- * abandons the new group as soon as the earlier group's members contact it.
+ * the group cannot be formed again. If no founder finds evidence, a second group can form. A
+ * founder that lists only itself forms the group without asking. If an earlier group exists, the
+ * founder abandons the new group as soon as the earlier group's members contact it.
  *
  * <p>A founder that lists only itself has no other member that could readmit it after a loss of
  * data. It therefore forms the group even if the shared write-ahead log is damaged, provided that
@@ -61,8 +61,8 @@ public final class StartRule {
 
   private static Start withoutGroup(StartFacts member) {
     boolean isSoleFounder = isSoleFounder(member);
-    // A sole founder replaces its member only after it has learned of an existing group. So a
-    // replacement member proves that the group exists.
+    // A node that lists only itself as founder replaces its member only after it has learned of an
+    // existing group. So on such a node, IS_REPLACEMENT proves that the group exists.
     boolean groupExists =
         member.has(WAS_TOLD)
             || member.has(HAD_MEMBER)

@@ -51,7 +51,7 @@ final class FormationHandler implements FormationListener {
   private final Newcomers newcomers;
   private final SecondGroup secondGroup;
 
-  /** Waiting is normal at first, and worth a warning later. */
+  /** The log level of messages about waiting for the group: INFO at first, and WARN later. */
   private volatile Level levelOfWaiting = Level.INFO;
 
   private volatile boolean isReplaced;
@@ -197,7 +197,7 @@ final class FormationHandler implements FormationListener {
           () -> founded(directory),
           why -> lifecycle.report(OperatorException.failed(MemberLifecycle.TAKES_NO_PART + why)));
     } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e); // starting calls user code for the state machine's version
+      UserCode.rethrowIfFatal(e); // the start asks user code for the state machine's version
       LOG.debug("cannot start the group's member", e);
       if (TransientIoException.isCauseOf(e)) {
         startLater(proposal, mayFound, e);

@@ -44,7 +44,10 @@ import org.slf4j.event.Level;
 public final class GroupDeletions {
   private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
 
-  /** A running process answers within a second, even if its member is busy. */
+  /**
+   * How long to wait for another process. A running one answers within a second, even if it is
+   * busy.
+   */
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
   private final ProcessContext here;
@@ -229,9 +232,9 @@ public final class GroupDeletions {
   }
 
   /**
-   * Tells the write-ahead log that the next member's persistence ids are unused, because a damaged
-   * log rejects unknown ids. This step is not repeated after a crash, because the ids may be in use
-   * by then.
+   * Tells the write-ahead log that the persistence ids of the group's next member are unused. If
+   * the log is damaged, it would otherwise reject those ids, because it may have lost their data.
+   * This step is not repeated after a crash, because the ids may be in use by then.
    */
   private CompletionStage<Done> prepareSuccessor(String group) {
     String journal = here.configuration().journalPlugin();

@@ -235,7 +235,7 @@ public final class LocalMember extends MemberRequests {
         && membership.earlierBackup().isEmpty();
   }
 
-  /** Says whether this member could form its group now. */
+  /** Answers another process that asks whether this member could form its group now. */
   public RemoteAnswer.Founder asFounder() {
     MemberState state = lifecycle.state();
     Start start = membership.start();
@@ -346,8 +346,8 @@ public final class LocalMember extends MemberRequests {
   }
 
   /**
-   * Appends remarks to the status for {@link #why}. {@link #status} omits them, because a learner
-   * is not ready while its status has a reason.
+   * Appends remarks to the status's reason, for {@link #why}. {@link #status} omits them, because
+   * any text in that field makes a learner count as not ready.
    */
   private static RaftStatus with(String remarks, RaftStatus status) {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
@@ -374,8 +374,8 @@ public final class LocalMember extends MemberRequests {
   /** Adds the problems from outside the Raft protocol to the status's reason. */
   private RaftStatus explained(RaftStatus status) {
     String degraded = lifecycle.state() instanceof Degraded state ? state.warning() : "";
-    // A learner counts as not ready while its status has a reason. So a learner that has a leader
-    // does not report that Artery has quarantined another member.
+    // Any text in the status's reason makes a learner count as not ready. So a learner that has a
+    // leader does not report that Artery has quarantined another member.
     boolean needsOthers = status.leader() == null || status.configuration().isVoter(status.node());
     return status.withReason(
         joined(

@@ -43,12 +43,12 @@ final class LocalMembership {
   private final boolean wasGrown;
   private final FormerMembers former = new FormerMembers();
 
-  /** Replaced when the member rejoins as a new one. */
+  /** The member's directory. It is replaced when the node rejoins as a new member. */
   private volatile GroupDirectory directory;
 
   private volatile boolean isAlone;
 
-  /** The start decision for the current member; null until it is made. */
+  /** How the current member starts, as {@link StartRule} has decided; null until then. */
   private volatile @Nullable Start start;
 
   /**
@@ -57,7 +57,7 @@ final class LocalMembership {
    */
   private volatile boolean knowsOfGroup;
 
-  /** Empty until the log is read. */
+  /** The members of the configuration in the log; empty until the log is read. */
   private volatile List<Member> loggedMembers = List.of();
 
   private volatile @Nullable String whyNotVoting;
@@ -184,7 +184,7 @@ final class LocalMembership {
     whyNotVoting = null;
   }
 
-  /** Stores whether the group has other voters. Blocks. */
+  /** Records in the data directory whether the group has other voters. Blocks. */
   void updateGrowthMark() {
     growth.update(() -> !isAlone);
   }

@@ -9,13 +9,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Waits until a member has read its log. From then on, an empty log means data loss. */
+/**
+ * Waits until a member has read its log. The caller then records that the log exists, so that an
+ * empty log at a later start is recognized as data loss.
+ */
 final class LogStartupWatch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
-   * The number of consecutive polls that must report a failure. One is not enough, because a member
-   * that is too busy to answer also appears to have failed.
+   * The member counts as failed only after this many consecutive polls report a failure. One poll
+   * is not enough, because a member that is too busy to answer also appears to have failed.
    */
   private static final int MAX_FAILED_POLLS = 20;
 

@@ -57,7 +57,7 @@ final class MemberLifecycle {
 
   /**
    * The result of the latest stop by {@link #endRun}. It completes when the run has ended, and
-   * fails if that takes too long.
+   * fails if the stop takes too long.
    */
   private CompletionStage<Done> runStopped = NOTHING;
 
@@ -146,7 +146,7 @@ final class MemberLifecycle {
   }
 
   /**
-   * Goes to a state without a run, and stops the run if there is one.
+   * Goes to the state {@code next}, which has no run, and stops the current run if there is one.
    *
    * @param then called on {@code executor} when the run has ended, if the state is still {@code
    *     next}

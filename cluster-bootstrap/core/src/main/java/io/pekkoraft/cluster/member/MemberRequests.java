@@ -40,7 +40,7 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
    */
   abstract @Nullable HostedMember running();
 
-  /** Whether the member has failed or stopped permanently, so that retries are pointless. */
+  /** Whether the member has permanently failed or stopped, so that retries are pointless. */
   abstract boolean takesNoPart();
 
   @Override

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session that opens lazily, because the group may not be formed yet. Once it is open, it ends
- * when the member's actors stop. It is never reopened, because the caller would mistake the new
- * session for the old one.
+ * when the member's actors stop. It is never reopened, because the caller would not notice that the
+ * first session had ended.
  */
 final class MemberSession implements RaftSession {
 

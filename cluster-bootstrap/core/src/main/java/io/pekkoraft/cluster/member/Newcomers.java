@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the nodes that ask to join while this member is the leader. A newcomer resends its request
- * to all members until it has joined, and its admission does not wait until other newcomers have
- * caught up. If the group has enough voters, the newcomer may become a standby.
+ * to all members until it has joined. Several newcomers can catch up with the log at the same time.
+ * If the group has enough voters, the newcomer may become a standby.
  */
 final class Newcomers {
 
@@ -32,8 +32,8 @@ final class Newcomers {
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * An admission may last several election timeouts. The leader needs one timeout just to detect
-   * that an earlier member with the same id is gone.
+   * The number of election timeouts that an admission may last. The leader needs one timeout just
+   * to detect that an earlier member with the same id is gone.
    */
   private static final int ELECTION_TIMEOUTS = 4;
 
@@ -77,7 +77,7 @@ final class Newcomers {
    *
    * @param learns true if the newcomer remains a learner until it is explicitly promoted
    * @param returns true if the newcomer was a voter before it lost its data, and {@linkplain
-   *     AutopilotRule#keepsVote keeps its vote}
+   *     AutopilotRule#keepsVote must become a voter again}
    */
   void admit(RaftGroup group, Member newcomer, boolean learns, boolean returns) {
     if (group.leadership() == null || !asking.add(newcomer.id())) {

@@ -7,8 +7,8 @@ import java.util.List;
 public sealed interface Participation {
 
   /**
-   * The process follows the settings below {@code pekko-raft.node}. The group runs on all
-   * processes.
+   * The process forms or joins the group as the {@code pekko-raft.node} settings say. The group
+   * runs on all processes.
    *
    * @param earlierBackup describes a backup from an earlier epoch of this group; empty if no such
    *     backup is known

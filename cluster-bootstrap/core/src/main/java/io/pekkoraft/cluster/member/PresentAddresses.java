@@ -8,11 +8,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Gives the members of a formed group their current addresses. The address book has precedence. For
- * a member that is not in the book, the address in the group's log is used.
+ * Determines the current addresses of the members of a formed group. The address book has
+ * precedence. For a member that is not in the book, the address in the group's log is used.
  *
  * <p>{@code why()} reports the current addresses, so that tools can find the members. {@code
- * status()} reports the addresses in the log, from which membership changes are derived.
+ * status()} reports the addresses in the log, because callers build membership changes from the
+ * configuration in that status.
  */
 final class PresentAddresses {
 

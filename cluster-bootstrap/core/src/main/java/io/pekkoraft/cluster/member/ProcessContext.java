@@ -43,8 +43,8 @@ public record ProcessContext(
     }
     MemberList founders = list;
     if (participation instanceof Participation.Forms forms) {
-      // The founders' lists must be equal, and a founder may not know every address. So the
-      // addresses are omitted.
+      // All founders must have the same member list, but a founder might not know every address. So
+      // the addresses are omitted.
       founders =
           new MemberList(
               forms.founders().stream().map(id -> new Entry(id, "", isWitness(id))).toList());

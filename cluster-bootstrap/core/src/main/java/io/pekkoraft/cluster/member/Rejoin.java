@@ -20,9 +20,9 @@ import org.slf4j.event.Level;
 
 /**
  * Replaces a member that has lost durable data with a new member, without restarting the process.
- * The new member has another incarnation, because the old one's votes and acknowledgements are
- * unknown. The rejoin fails if the settings forbid it, if no other voter can readmit the node, or
- * after too many attempts. Thread-safe.
+ * The new member has another incarnation, because the node no longer knows what the old member
+ * voted for or acknowledged. The rejoin fails if the settings forbid it, if no other voter can
+ * readmit the node, or after too many attempts. Thread-safe.
  */
 final class Rejoin {
 
@@ -102,11 +102,11 @@ final class Rejoin {
   }
 
   /**
-   * Lets a node that is its group's only founder form a new group despite earlier damage to the
-   * write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups
-   * that it does not know. But a group whose directory was just created has lost nothing. Only a
-   * sole founder needs this exception, because no other member can readmit it. Members of larger
-   * groups simply rejoin.
+   * Lets the sole founder of a new group form it despite earlier damage to the write-ahead log. If
+   * that log cannot tell which groups have lost events, it rejects every group for which it has no
+   * events. But a group whose directory was just created has lost nothing. Only a sole founder
+   * needs this exception, because no other member can readmit it. Members of larger groups simply
+   * rejoin.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();

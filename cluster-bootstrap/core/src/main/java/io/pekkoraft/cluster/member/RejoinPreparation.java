@@ -51,9 +51,9 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, and the persistence id of a founder's log
-    // has no incarnation suffix. That id must be declared unused before the formation's id. After a
-    // crash, this preparation is repeated only if the write-ahead log still rejects the formation's
-    // id.
+    // has no incarnation suffix. That id must be declared unused before the formation actor's id,
+    // because a crash between the two must lead to another preparation. The preparation is repeated
+    // only if the write-ahead log still rejects the formation actor's id.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }
@@ -61,8 +61,8 @@ final class RejoinPreparation {
   }
 
   /**
-   * Declares a new member's persistence ids as unused, because a damaged write-ahead log rejects
-   * unknown ids.
+   * Tells the write-ahead log that a new member's persistence ids are unused. A damaged log would
+   * otherwise reject these ids, because it may have lost their events.
    */
   static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
     return declareUnused(system, journal, persistenceIds(now, true));
@@ -80,7 +80,8 @@ final class RejoinPreparation {
   /**
    * Returns the persistence ids of a member's formation and of its log.
    *
-   * @param hasOwnIds true if an earlier member of this name has used the journal
+   * @param hasOwnIds true if the member needs ids of its own, because an earlier member with the
+   *     same node id has used the journal
    */
   static List<String> persistenceIds(Identity member, boolean hasOwnIds) {
     return List.of(

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Observes a member from one start of its actors until they stop, and is called in the member's
- * actor. It tells the {@link Formation} when the members or the leader change, and when the member
- * falls asleep or wakes. After a failure, it starts a {@link Rejoin} or informs the application.
+ * Observes a member from the start of its actors until they stop. The member's actor calls this
+ * observer. It tells the {@link Formation} when the members or the leader change, and when the
+ * member falls asleep or wakes. After a failure, it starts a {@link Rejoin} or informs the
+ * application.
  */
 final class RunObserver implements NodeObserver {
 

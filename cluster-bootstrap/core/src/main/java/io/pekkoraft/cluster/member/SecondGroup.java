@@ -17,10 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves a conflict between two groups with the same name. A node whose settings list no other
- * member has formed one of them alone, and the other group also has that node as a member. Such a
- * node cannot tell a lost disk from a first start, so one of the two groups was formed by mistake.
- * Thread-safe.
+ * Resolves a conflict between two groups with the same name. If a node's settings list no other
+ * member, the node cannot tell a lost disk from a first start. It may then form a group alone by
+ * mistake, although it is already a member of another group with that name. Thread-safe.
  *
  * <p>Waiting before forming a group would not prevent the conflict, because a network partition can
  * outlast any wait.
@@ -28,7 +27,10 @@ import org.slf4j.LoggerFactory;
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
 
-  /** The warning ends when the other group has been silent for this many rounds of requests. */
+  /**
+   * The warning about another group ends when that group has been silent for this many rounds of
+   * requests.
+   */
   private static final int SILENT_ROUNDS = 10;
 
   /**
@@ -72,9 +74,10 @@ final class SecondGroup {
   }
 
   /**
-   * Lets this node give up its data: at once if its group never had a leader, otherwise when a
-   * majority of the other group has contacted it. A minority is not enough, because it may be left
-   * over from an abandoned group, which could never readmit this node.
+   * Runs {@code giveWay}, which gives up this node's data, as soon as that is safe. It is safe at
+   * once if this node's group never had a leader, and otherwise when a majority of the other group
+   * has contacted this node. A minority is not enough, because it may be left over from an
+   * abandoned group, which could never readmit this node.
    */
   void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
     if (own.term() == 0) {
@@ -106,8 +109,8 @@ final class SecondGroup {
   }
 
   /**
-   * Warns about the other group. Called if this node keeps its own group. An operator then has to
-   * stop one of the two groups.
+   * Warns about the other group. Called if this node stays in its own group. An operator then has
+   * to stop one of the two groups.
    */
   synchronized void heard(NodeId teller, GroupIdentity other) {
     boolean isNews = presentWarning() == null;

@@ -25,12 +25,18 @@ public enum Cause {
     this.word = word;
   }
 
-  /** Returns the value of the JSON field {@code outcome}, which must not change. */
+  /**
+   * Returns the value of the JSON field {@code outcome}. These values must stay the same in all
+   * releases.
+   */
   public String word() {
     return word;
   }
 
-  /** Returns the value of the JSON field {@code done}, which must not change. */
+  /**
+   * Returns the value of the JSON field {@code done}, which says whether the request took effect.
+   * These values must stay the same in all releases.
+   */
   public String done() {
     return switch (this) {
       case INDETERMINATE -> MembersResponse.MAY_BE_DONE;

@@ -11,7 +11,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Makes one attempt to change a group's membership, based on the status of one member. */
+/**
+ * Makes one attempt to change a group's membership. The current configuration is taken from the
+ * status of one member.
+ */
 public final class MemberChange {
   private MemberChange() {}
 
@@ -67,7 +70,8 @@ public final class MemberChange {
   }
 
   /**
-   * Returns the member with this id, if its process has joined. Only such a member can vote.
+   * Returns the member with this id, if its process has joined the group. A member that is only
+   * listed, and has not joined yet, cannot become a voter.
    *
    * @param advice the text that follows the id in the error message
    * @throws RefusedException if the process has not joined

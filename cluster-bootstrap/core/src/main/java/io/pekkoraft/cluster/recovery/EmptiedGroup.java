@@ -30,7 +30,10 @@ public final class EmptiedGroup {
   private final String name;
   private final List<Part> left;
 
-  /** The identity under which clients and the placement table know the group; null if unknown. */
+  /**
+   * The lost group's identity, which clients and the journal's placement table still use; null if
+   * unknown.
+   */
   private final @Nullable GroupIdentity before;
 
   /**
@@ -42,8 +45,8 @@ public final class EmptiedGroup {
       throws IOException {
     this.name = name;
     this.left = parts.getOrDefault(name, List.of());
-    // The data of current members comes first. The data that former members have set aside may
-    // belong to a group that was formed by mistake.
+    // The data of current members is preferred, because the data that former members have set aside
+    // may belong to a group that was formed by mistake.
     List<GroupIdentity> known = new ArrayList<>(identities(cluster, parts, false));
     known.addAll(identities(cluster, parts, true));
     this.before =
@@ -74,8 +77,8 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Returns the group's identities that the surviving data names. It reads the data of former
-   * members if {@code former} is true, and otherwise the data of current members.
+   * Returns each identity that the surviving data records for this group. It reads the data of
+   * former members if {@code former} is true, and otherwise the data of current members.
    */
   private List<GroupIdentity> identities(
       String cluster, Map<String, List<Part>> parts, boolean former) throws IOException {
@@ -94,8 +97,8 @@ public final class EmptiedGroup {
 
   /**
    * If this group is a partition of the journal, returns the epochs that the surviving versions of
-   * the placement table list for it. The table is text, and each command contains the whole table
-   * ({@code docs/format.md}).
+   * the placement table list for it. The table is stored as text, and each command in the placement
+   * group's log contains the whole table ({@code docs/format.md}).
    */
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class FormedGroups {
   private FormedGroups() {}
 
-  /** Returns the groups of a data directory, as far as they can be read. Blocks. */
+  /**
+   * Returns the identities of the groups in a data directory. A damaged log may yield only some of
+   * them. Blocks.
+   */
   public static List<GroupIdentity> in(Path dataDirectory) {
     List<GroupIdentity> groups = new ArrayList<>();
     try (DirectoryStorage files =

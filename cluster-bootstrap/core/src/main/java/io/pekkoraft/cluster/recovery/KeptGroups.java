@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 
 /**
  * Preserves a node's other groups when only some groups are restored or recovered. All groups share
- * one write-ahead log, so the whole data directory is rewritten. It keeps its node id and
- * incarnation. Immutable files are hard-linked, and take no extra space. All methods block.
+ * one write-ahead log, so the whole data directory is rewritten. The new directory has the same
+ * node id and incarnation as the old one. Immutable files are hard-linked, and take no extra space.
+ * All methods block.
  */
 public final class KeptGroups {
   private final Survivor node;

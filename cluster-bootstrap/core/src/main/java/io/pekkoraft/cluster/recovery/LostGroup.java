@@ -34,8 +34,8 @@ public final class LostGroup {
   private final Part best;
 
   /**
-   * The state of the newest intact log. That is {@link #best}, unless a newer log cannot be used
-   * because it depends on another node's store.
+   * The state of the newest intact log. That is usually the log in {@link #best}. It is a newer log
+   * if that log cannot be used for the recovery because it depends on another node's store.
    */
   private final NodeState latest;
 
@@ -169,9 +169,8 @@ public final class LostGroup {
   }
 
   /**
-   * Returns whether the lost members could have committed writes without any survivor. They may
-   * have done so under the previous configuration too, unless the newest one is known to be
-   * committed.
+   * Returns whether the lost members could have committed writes without any survivor. The previous
+   * configuration is checked too, unless the newest configuration is known to be committed.
    */
   private boolean othersMayHaveGoneOn() {
     long changed = latest.configurationPosition().index();
@@ -228,8 +227,8 @@ public final class LostGroup {
     lines.add(
         othersMayHaveGoneOn()
             ? "  may be lost: " + doubtful()
-            : "  nothing else that was confirmed is lost: the missing members are not a majority"
-                + " either");
+            : "  nothing else that was confirmed is lost: the missing members are not a majority,"
+                  + " so they cannot have confirmed more");
     return lines;
   }
 

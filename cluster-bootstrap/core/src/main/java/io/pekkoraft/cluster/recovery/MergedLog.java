@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * entries, so entries from different members can safely be linked by their hashes.
  *
  * <p>A snapshot file records only the index of its last entry. The term and the chain hash of that
- * entry are in the snapshot's descriptor, which is stored separately. Snapshots cover only
- * committed entries, so both values can also be taken from another member's descriptor for that
- * index, or from the committed entry itself.
+ * entry are in the snapshot's descriptor, which is stored separately and may be lost. Snapshots
+ * cover only committed entries, so both values can also be taken from another member's descriptor
+ * for that index, or from the committed entry itself.
  */
 final class MergedLog {
   private final List<Part> parts;
@@ -37,7 +37,7 @@ final class MergedLog {
 
   /**
    * Whether the group was recovered before. If so, a snapshot file that a former member has set
-   * aside may belong to the group before that recovery.
+   * aside may belong to the old group, which that recovery replaced.
    */
   private final boolean wasRecovered;
 
@@ -61,7 +61,7 @@ final class MergedLog {
 
   /**
    * @param provenTo the index up to which this part's log and snapshots are known to belong to the
-   *     group
+   *     group that is being recovered
    */
   private record Holder(Part part, long provenTo) {}
 
@@ -189,9 +189,9 @@ final class MergedLog {
   private @Nullable Part fromFileAlone(List<LogEntry> run, boolean isNewest) {
     Configuration members = parts.get(0).state().configuration();
     for (int covered = run.size(); covered >= 0; covered--) {
-      // If the snapshot ends just before the run, its term is unknown, so the run's first term is
-      // used. A wrong term is harmless, because no log of the new group contains the entry at that
-      // index.
+      // If the snapshot ends just before the run, its term is unknown, so the term of the run's
+      // first entry is used. A wrong term is harmless, because no log of the new group contains the
+      // snapshot's last entry.
       LogEntry near = run.get(Math.max(0, covered - 1));
       long index = covered == 0 ? near.index() - 1 : near.index();
       long hash = covered == 0 ? near.previousHash() : near.hash();

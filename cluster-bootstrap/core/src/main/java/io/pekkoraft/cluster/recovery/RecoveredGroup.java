@@ -45,7 +45,10 @@ public final class RecoveredGroup {
 
   private RecoveredGroup() {}
 
-  /** Returns the time of day in whole seconds. Each call in a process returns a later second. */
+  /**
+   * Returns the current time in whole seconds. Each call returns a later second than the previous
+   * call in this process.
+   */
   public static Instant now() {
     long second = TimeUnit.MICROSECONDS.toSeconds(TimeAndChance.ofProcess().timeOfDayMicros());
     return Instant.ofEpochSecond(LAST_SECOND.updateAndGet(last -> Math.max(last + 1, second)));
@@ -71,7 +74,8 @@ public final class RecoveredGroup {
    * @param directory the group's new directory, which contains at most the snapshot's files
    * @param state the snapshot and log from which the group continues
    * @param term the first term, from {@link #termAfter}
-   * @param invited see {@link Proposal#invites}
+   * @param invited the nodes that may join the new group automatically; see {@link
+   *     Proposal#invites}
    */
   public static void write(
       GroupDirectory directory,

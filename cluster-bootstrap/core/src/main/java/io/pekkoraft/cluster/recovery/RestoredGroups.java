@@ -26,8 +26,8 @@ import java.util.List;
  * Writes groups from their backups into a new data directory.
  *
  * <p>A group that is restored under another cluster name gets an incarnation that is unrelated to
- * the original's. Clients do not know the cluster name, so they would otherwise mistake the copy
- * for the original's successor.
+ * that of the original group. Clients do not know the cluster name, so they would otherwise assume
+ * that the copy has replaced the original group.
  */
 public final class RestoredGroups {
   private RestoredGroups() {}

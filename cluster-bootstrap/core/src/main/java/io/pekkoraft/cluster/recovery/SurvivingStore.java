@@ -14,11 +14,14 @@ import java.util.stream.Stream;
 
 /**
  * Finds and copies a member's store, such as the replicated journal's database, in a survivor's
- * data directory. The store takes the place of a snapshot file, so a log that has been compacted
- * cannot be recovered without it.
+ * data directory. The store takes the place of a snapshot file, so a group whose log has been
+ * compacted cannot be recovered without the store.
  */
 final class SurvivingStore {
-  /** RocksDB never changes a table file, so two directories can share it. */
+  /**
+   * The suffix of RocksDB's table files. They never change, so two directories can share them
+   * through hard links.
+   */
   private static final String TABLE = ".sst";
 
   /** The name of a directory's lock file. */

@@ -224,8 +224,8 @@ public final class Survivor implements AutoCloseable {
 
   /**
    * Whether the descriptor refers to state that the member has committed to its own store. Such a
-   * descriptor names no snapshot file. The same is true of a witness's descriptor, so witnesses
-   * have to be excluded.
+   * descriptor names no snapshot file. A witness's descriptor names no file either, so this method
+   * also checks that the member is not a witness.
    */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
@@ -310,8 +310,8 @@ public final class Survivor implements AutoCloseable {
    * log.
    */
   private static boolean hasLostFormation(StoredLog stored) {
-    // The persistence id of a founder's log has no incarnation suffix. The id of its formation
-    // events does have one if the member was replaced before the group was formed.
+    // The persistence id of a founder's log has no incarnation suffix. But the id of the founder's
+    // formation events has that suffix if the member was replaced before the group was formed.
     Founded founded = stored.log().founded();
     String withSuffix =
         JournalSettings.persistenceId(founded.group(), founded.node())

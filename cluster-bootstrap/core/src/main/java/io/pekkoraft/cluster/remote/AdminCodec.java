@@ -449,7 +449,7 @@ final class AdminCodec {
   private static <T> T read(Bytes content, Function<Input, T> reader) {
     try {
       Input input = new Input(content.array());
-      return reader.apply(input); // trailing bytes come from a later version and are ignored
+      return reader.apply(input); // ignores trailing bytes, which a later release may add
     } catch (MalformedBytesException malformed) {
       throw malformed;
     } catch (RuntimeException malformed) {

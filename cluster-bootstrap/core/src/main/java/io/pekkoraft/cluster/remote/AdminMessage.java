@@ -8,7 +8,7 @@ import io.pekkoraft.message.Carried;
  * that processes can always detect and report a version mismatch.
  *
  * @param process the sender's Artery address
- * @param number the request id; 0 for an unsolicited answer
+ * @param number the request id; 0 for an answer that is sent without a request
  * @param version the format version of the content
  * @param content the bytes from {@link AdminCodec}
  */
@@ -17,7 +17,10 @@ record AdminMessage(String process, long number, int version, boolean isAnswer, 
   /** Content up to this size fits into Artery's smallest frame. */
   private static final int SMALL_BYTES = 16 << 10;
 
-  /** Large messages count as bulk traffic, so that backup data does not delay heartbeats. */
+  /**
+   * Large messages, such as the parts of a backup, count as bulk traffic so that they do not delay
+   * heartbeats.
+   */
   @Override
   public boolean isBulk() {
     return content.array().length > SMALL_BYTES;

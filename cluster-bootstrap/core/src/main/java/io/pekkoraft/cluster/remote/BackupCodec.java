@@ -16,8 +16,9 @@ import io.pekkoraft.persistence.snapshot.IncomingBackup;
  */
 final class BackupCodec {
   /**
-   * A request for the inventory is a request for the list of groups, followed by this byte. Older
-   * releases ignore the byte, and so still answer.
+   * A request for a process's {@link RemoteAnswer.Inventory} is encoded as a request for the list
+   * of groups, followed by this byte. Older releases ignore the byte, and answer with the list of
+   * groups.
    */
   static final int INVENTORY = 30;
 

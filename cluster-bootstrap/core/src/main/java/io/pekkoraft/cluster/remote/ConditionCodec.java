@@ -7,8 +7,9 @@ import io.pekkoraft.layout.Fields;
 /** Encodes and decodes a {@link RemoteAnswer.Condition} for {@link AdminCodec}. */
 final class ConditionCodec {
   /**
-   * A request for the condition is a request for the list of groups, followed by this byte. Older
-   * releases ignore the byte, and so still answer.
+   * A request for a process's {@link RemoteAnswer.Condition} is encoded as a request for the list
+   * of groups, followed by this byte. Older releases ignore the byte, and answer with the list of
+   * groups.
    */
   static final int CONDITION = 40;
 
