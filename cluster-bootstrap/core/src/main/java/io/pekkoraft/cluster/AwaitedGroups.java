@@ -14,9 +14,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The groups that a process has to start before it reports that it is ready. If it reported that
- * earlier, a rolling restart would stop the next process before the members in this process are
- * running.
+ * The groups that a process has to start before it reports that it is ready. Without this wait, a
+ * rolling restart would stop the next process before the members in this process are running.
  */
 @InternalApi
 public final class AwaitedGroups {
@@ -70,9 +69,9 @@ public final class AwaitedGroups {
    * without such a group, because the group can form only after the rollout, and the rollout waits
    * for readiness.
    *
-   * <p>A member that has lost its disk also waits for its group to be formed. To exclude that case,
-   * this method returns true only if the data directory already holds another group that runs on
-   * all processes.
+   * <p>A member that has lost its disk also waits for its group to be formed. Its data directory is
+   * empty, however. So this method returns true only if the data directory already holds another
+   * group, and that group runs on all processes.
    */
   public boolean isBeingAdded(LocalMember member, LocalGroups groups) {
     if (!member.waitsForInit() || held.contains(member.identity().group())) {

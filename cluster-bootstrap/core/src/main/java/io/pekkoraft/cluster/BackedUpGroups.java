@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Restores groups from a set of backups, or from files of {@link
+ * Restores groups from a set of backups, or from files written by {@link
  * io.pekkoraft.api.RaftGroup#backup}. Each restored group has one process as its only member, and
  * gets a new identity. The earlier members therefore do not belong to the restored group and can
  * never count towards its majority.
@@ -60,8 +60,8 @@ public final class BackedUpGroups {
    *     intact file with the most entries is chosen for each group
    * @param unusable receives the reason whenever a set or file in a directory is skipped
    * @throws OperatorException if a named file or set cannot be used, if there is no backup, if a
-   *     directory lacks a partition of the journal, or if a directory has backups of different
-   *     histories
+   *     directory lacks a partition of the journal, or if the newest backups of the partitions in a
+   *     directory are from different epochs
    */
   public static BackedUpGroups of(List<Path> paths, Consumer<String> unusable) throws IOException {
     return of(paths, Set.of(), unusable);
@@ -99,9 +99,9 @@ public final class BackedUpGroups {
    * to take part if it finds that the groups still run elsewhere.
    *
    * @param node the {@code pekko-raft.node.id} of that process
-   * @param cluster its {@code pekko-raft.node.cluster}, or an empty string for the cluster name in
-   *     the backups. A group with another cluster name is independent of the original group, which
-   *     may keep running
+   * @param cluster the {@code pekko-raft.node.cluster} of that process, or an empty string to keep
+   *     the cluster name from the backups. A group with another cluster name is independent of the
+   *     original group, which may keep running
    * @param into the data directory
    * @param replaces whether to replace an existing data directory, which is then kept under another
    *     name
@@ -114,8 +114,8 @@ public final class BackedUpGroups {
   }
 
   /**
-   * Restores the groups with an explicit time of day. If a group is restored or recovered twice,
-   * the resulting group with the later time replaces the other one.
+   * Restores the groups, and records the given time as the time of the restore. If a group is
+   * restored or recovered twice, the resulting group with the later time replaces the other one.
    */
   public void restore(
       NodeId node, String cluster, Path into, boolean replaces, LongSupplier random, Instant time)
@@ -147,8 +147,8 @@ public final class BackedUpGroups {
     if (!replaces) {
       throw OperatorException.refused(
           path
-              + " is not empty. With --replace a new data directory takes its place, and it is kept"
-              + " as "
+              + " is not empty. With --replace a new data directory is written. The present"
+              + " directory is then moved aside, and it is kept as "
               + directory.kept());
     }
     if (backups.isSelection()) {

@@ -112,7 +112,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   /**
-   * Creates a client that finds the members from the configuration, as a joining member does. It
+   * Creates a client that uses the configuration to find the members, as a joining member does. It
    * uses the hosts and ports in {@code pekko-raft.node.members}, or Pekko Discovery or Pekko
    * Cluster if {@code pekko-raft.addresses} says so.
    *

@@ -78,8 +78,8 @@ public final class DistantMember {
   /**
    * Returns the status of the group's member in that process.
    *
-   * @return a stage that fails like that of {@link #groups}, and also with a {@link
-   *     NoSuchElementException} if the group has no member there
+   * @return a stage with the status. It fails in the same cases as {@link #groups}, and also with a
+   *     {@link NoSuchElementException} if the group has no member there
    */
   public CompletionStage<RaftStatus> status(String group, Duration timeout) {
     return ask(new RemoteQuestion.Status(group), timeout)
@@ -95,7 +95,7 @@ public final class DistantMember {
   /**
    * Calls {@link io.pekkoraft.api.RaftGroup#why} in that process.
    *
-   * @return a stage that fails like that of {@link #status}
+   * @return a stage with the explanation. It fails in the same cases as {@link #status}
    */
   public CompletionStage<Explanation> why(String group, Duration timeout) {
     return ask(new RemoteQuestion.Why(group), timeout)
@@ -111,8 +111,8 @@ public final class DistantMember {
   /**
    * Calls {@link io.pekkoraft.api.RaftGroup#changeMembers} in that process.
    *
-   * @return a stage that completes with {@code Unknown} if no answer arrives in time, and otherwise
-   *     fails like that of {@link #status}
+   * @return a stage with the outcome, which is {@code Unknown} if no answer arrives in time. Other
+   *     errors fail the stage, as in {@link #status}
    */
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
@@ -129,8 +129,8 @@ public final class DistantMember {
   /**
    * Calls {@link io.pekkoraft.api.RaftGroup#transferLeadership} in that process.
    *
-   * @return a stage that completes with {@code Aborted} if no answer arrives in time, and otherwise
-   *     fails like that of {@link #status}
+   * @return a stage with the outcome, which is {@code Aborted} if no answer arrives in time. Other
+   *     errors fail the stage, as in {@link #status}
    */
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {
@@ -157,7 +157,7 @@ public final class DistantMember {
   }
 
   /**
-   * Returns the message of a request that has timed out.
+   * Returns the error message for a request that has timed out.
    *
    * @throws CompletionException if the request failed for another reason
    */

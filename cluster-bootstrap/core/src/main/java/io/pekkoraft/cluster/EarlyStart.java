@@ -10,10 +10,11 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Starts the extension with the actor system if a system service, downing or development mode is
- * enabled, and does nothing otherwise. This class is always registered, because {@code
- * reference.conf} adds it to Pekko's list of extensions. If another file added it, the effect would
- * depend on how the application resolves its configuration.
+ * Starts the {@link PekkoRaft} extension together with the actor system if a system service,
+ * downing or development mode is enabled, and does nothing otherwise. This class is always
+ * registered, because {@code reference.conf} adds it to Pekko's list of extensions. If only the
+ * configuration file of a feature added it, the final list would depend on how the application
+ * merges and resolves its configuration files.
  */
 @InternalApi
 public final class EarlyStart extends ExtensionId<Extension> {

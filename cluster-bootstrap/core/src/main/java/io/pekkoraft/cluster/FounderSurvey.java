@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * The founders' answers about their groups. These answers decide whether the groups can be formed.
  *
  * @param answers the answer of each founder that gave a usable one
- * @param silences an error message for each of the other founders
+ * @param silences an error message for each founder that gave no usable answer
  */
 record FounderSurvey(
     Map<NodeId, RemoteAnswer.Founding> answers,

@@ -33,8 +33,8 @@ import org.slf4j.event.Level;
 /**
  * Forms groups on request, for {@code raft init} and {@link PekkoRaft#form}. It asks all founders,
  * and permits them to form a group only if each founder has a member that waits for that group to
- * be formed. The permission names those members' data directories, and is sent again and again
- * until a founder runs the group. Safe to use from any thread.
+ * be formed. The permission names those members' data directories. This class keeps sending it to
+ * the founders until one of them runs the group. Safe to use from any thread.
  */
 final class GroupForming implements RemoteAdmin.Forming {
   private static final Logger LOG = LoggerFactory.getLogger(GroupForming.class);
@@ -180,8 +180,8 @@ final class GroupForming implements RemoteAdmin.Forming {
     }
 
     /**
-     * Records a permission for each group that can be formed. The next survey sends these
-     * permissions to the founders.
+     * Records a permission for each group that can be formed. The founders receive these
+     * permissions with the next round of questions.
      */
     private RemoteAnswer.Init permit(List<String> wanted, FounderSurvey survey) {
       List<String> open = wanted.stream().filter(group -> !survey.exists(group)).toList();
@@ -207,7 +207,7 @@ final class GroupForming implements RemoteAdmin.Forming {
       if (backups.isEmpty()) {
         logs.log(LOG, Level.INFO, group, line);
       } else {
-        String warning = ", empty, although there is a backup of earlier data: ";
+        String warning = ". It will be empty, although there is a backup of earlier data: ";
         logs.log(LOG, Level.WARN, group, line + warning + String.join("; ", backups));
       }
     }

@@ -27,8 +27,9 @@ record GroupListing(ProcessContext here, LocalGroups groups, Predicate<String> i
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
 
   /**
-   * Returns the groups that were started in this process, together with {@code held}, the groups in
-   * the data directory.
+   * Returns the groups that were started in this process or are in its data directory.
+   *
+   * @param held the groups in the data directory
    */
   List<String> local(List<String> held) {
     return ofApplication(Stream.concat(held.stream(), groups.byName().keySet().stream()));

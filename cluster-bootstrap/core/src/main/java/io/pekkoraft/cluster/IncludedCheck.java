@@ -12,8 +12,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * The health check that {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
  * register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it does
- * not always start the extension: if the application has disabled the features that those files
- * enable, the check simply passes.
+ * not always start the {@link PekkoRaft} extension: if the application has disabled the features
+ * that those files enable, the check simply passes.
  */
 @InternalApi
 public abstract class IncludedCheck implements Supplier<CompletionStage<Boolean>> {

@@ -26,7 +26,7 @@ record LocalCondition(
     List<SystemService> services,
     List<SystemGroup> systemGroups) {
 
-  /** Limits the health check, so that the node still answers if the check hangs. */
+  /** The time limit for the health check, so that the node still answers if the check hangs. */
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
   CompletionStage<RemoteAnswer.Condition> check() {
@@ -72,8 +72,8 @@ record LocalCondition(
   private RemoteAnswer.Condition describe(String unready, Map<String, String> members) {
     DowningStatus downing = DowningStatus.of(here.system());
     State lease = downing.state();
-    // ENDED is not reported as a fault. In that state the node hands its work to the other nodes,
-    // which happens in every rolling update.
+    // A node lease in the state ENDED is not reported as a fault. In that state the node hands its
+    // work to the other nodes, which happens in every rolling update.
     boolean lacksLease = lease != null && lease != State.RUNNING && lease != State.ENDED;
     String obstacle =
         lacksLease

@@ -113,7 +113,8 @@ public final class LocalGroups {
   }
 
   /**
-   * Starts a group, but keeps it from forming automatically if a backup of earlier data exists.
+   * Starts a group. If a backup from an earlier epoch of the group exists, the group does not form
+   * automatically, because it would be empty.
    *
    * @param earlierBackup a description of that backup; empty if there is none
    */

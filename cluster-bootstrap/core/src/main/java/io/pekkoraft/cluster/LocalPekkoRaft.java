@@ -196,7 +196,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
           .answerCondition(
               new LocalCondition(raft.here, raft, raft.services, raft.systemGroups)::check);
     }
-    RemoteAdmin.of(system).answerFor(raft.forming); // last, so that init sees all system groups
+    RemoteAdmin.of(system).answerFor(raft.forming); // last, so raft init sees all system groups
     return raft;
   }
 
@@ -406,7 +406,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   }
 
   /**
-   * @param refusal the end of the error message, if the name is that of a system group
+   * Rejects a name that is invalid, is reserved, or belongs to a system group.
+   *
+   * @param refusal the end of the error message for a system group
    */
   private void requireApplicationGroup(String group, String refusal) {
     try {

@@ -150,7 +150,10 @@ public final class LostMajority implements AutoCloseable {
     return parts;
   }
 
-  /** Rejects a group that still has a majority, so that a mistaken name cannot destroy its data. */
+  /**
+   * Rejects a group that still has a majority, so that an operator who names the wrong group cannot
+   * destroy its data.
+   */
   private static void requireLost(
       String name, Map<String, List<Part>> parts, List<Survivor> survivors) {
     boolean canElect;
@@ -256,7 +259,10 @@ public final class LostMajority implements AutoCloseable {
     return survivors.get(0).path();
   }
 
-  /** Returns the path to which a recovery in place moves the current data directory. */
+  /**
+   * Returns the path to which {@link #recoverInPlace(LongSupplier)} moves the current data
+   * directory.
+   */
   public Path kept() throws IOException {
     return inPlace().kept();
   }
@@ -280,8 +286,8 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * Recovers with an explicit time of day. If a group is recovered twice, the resulting group with
-   * the later time replaces the other one.
+   * Recovers the groups, and records the given time as the time of the recovery. If a group is
+   * recovered twice, the resulting group with the later time replaces the other one.
    */
   public void recoverInPlace(LongSupplier random, Instant time) throws IOException {
     inPlace().replace(into -> recoverInto(into, random, time));
@@ -297,8 +303,8 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * Recovers with an explicit time of day. If a group is recovered twice, the resulting group with
-   * the later time replaces the other one.
+   * Recovers the groups, and records the given time as the time of the recovery. If a group is
+   * recovered twice, the resulting group with the later time replaces the other one.
    */
   public void recoverInto(Path into, LongSupplier random, Instant time) throws IOException {
     List<NodeId> invited = kept == null ? List.of() : kept.otherNodes();

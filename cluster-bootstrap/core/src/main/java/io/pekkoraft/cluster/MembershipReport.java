@@ -25,7 +25,7 @@ public final class MembershipReport {
     CHANGED,
     /** The group already had the wanted members. */
     UNCHANGED,
-    /** This call has not made the change, and will not. */
+    /** This call has not made the change, and the change will not take effect later. */
     NOT_DONE,
     /** The change may have been made, or may still take effect. Repeat the call to find out. */
     UNKNOWN

@@ -18,7 +18,7 @@ public final class OperatorException extends RuntimeException {
 
   /**
    * The exit code for a node whose present state forbids it to take part in its groups, for example
-   * after a wiped disk or a second bootstrap.
+   * because its disk was wiped or a group was formed a second time.
    */
   public static final int REFUSED = 3;
 

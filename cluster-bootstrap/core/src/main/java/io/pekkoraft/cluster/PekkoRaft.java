@@ -105,7 +105,7 @@ public abstract class PekkoRaft implements Extension {
    * waits until the group is {@linkplain #form(Duration) formed}. Call this method with the same
    * name in every member process. It returns at once, without waiting for the group to form.
    *
-   * <p>You can start a group again once the {@link RaftMember#stop stop} of its member is complete.
+   * <p>You can start a group again once its member has completely {@link RaftMember#stop stopped}.
    * The result is a new handle, which continues from the data directory as after a restart of the
    * process. The old handle, its sessions and its subscriptions stay ended.
    *
@@ -173,7 +173,7 @@ public abstract class PekkoRaft implements Extension {
    * @param founders the {@code pekko-raft.node.id} of each process. This process must know their
    *     addresses, either from its settings or because they are members of its groups
    * @return a stage that completes when one of the founders runs the group, even if the group
-   *     already existed. It fails like that of {@link #form(Duration)}
+   *     already existed. It fails in the same cases as {@link #form(Duration)}
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
    * @throws OperatorException if the name is not valid, or belongs to one of the library's own
    *     groups
@@ -193,8 +193,8 @@ public abstract class PekkoRaft implements Extension {
    * untouched or deleted. This method deletes neither backups nor the store of a {@link
    * io.pekkoraft.api.DurableState}; the application has to delete those.
    *
-   * @param timeout how long to wait for the result. The other processes are asked first, and one
-   *     that is down delays the deletion by three seconds
+   * @param timeout how long to wait for the result. The other processes are first asked whether
+   *     they still run the group, and a process that is down delays the deletion by three seconds
    * @return a stage that completes when the data is gone. It fails with an {@link
    *     IllegalStateException}, and nothing is deleted, if the group still runs in another process
    *     whose configuration lists this member. It fails with a {@link
@@ -320,9 +320,9 @@ public abstract class PekkoRaft implements Extension {
    * Removes a member from every group of this process, as {@code raft remove} does for one group. A
    * process may remove itself. A group that has no member with this id is reported as unchanged.
    *
-   * <p>If the journal uses partition placement, retire the node first. If the node still stores a
-   * partition and this process is not a member of that partition, nothing is changed, and the
-   * report names the partition.
+   * <p>If the journal uses partition placement, first retire the node, which moves its partitions
+   * to other nodes. If the node still stores a partition and this process is not a member of that
+   * partition, nothing is changed, and the report names the partition.
    *
    * @return the result in each group; see {@link #promoteMember(String)}
    */
@@ -385,8 +385,8 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
-   * Returns a handle of a replicated state whose members run in other processes. It finds them as
-   * {@link DistantGroup#find} does. Close the handle when it is no longer needed.
+   * Returns a handle of a replicated state whose members run in other processes. The handle finds
+   * those members as {@link DistantGroup#find} does. Close the handle when it is no longer needed.
    *
    * @param definition the same definition that the members use
    * @throws OperatorException if the configuration does not say where the members are

@@ -53,7 +53,8 @@ final class ProcessHealth {
   }
 
   /**
-   * Combines the results. If many groups are not ready, only a few are shown, failed ones first.
+   * Combines the results. If many groups are not ready, only the reasons of a few are shown, and
+   * failed groups come first.
    */
   private static RaftHealth combined(List<GroupHealth> all) {
     List<GroupHealth> unready = new ArrayList<>(all);

@@ -35,7 +35,10 @@ import java.util.function.UnaryOperator;
 final class ProcessMembership {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** Timeout of the first attempt. Each retry starts from the group's current configuration. */
+  /**
+   * The timeout of the first attempt. Each retry computes the change again from the group's current
+   * configuration.
+   */
   private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
   private static final String NOT_JOINED =
@@ -54,8 +57,8 @@ final class ProcessMembership {
   /**
    * The minimum timeout of an attempt that may wait for lagging members. If they have not caught up
    * when 90% of the timeout has passed, the leader rejects the change at its next heartbeat. With
-   * this minimum, the remaining 10% last two heartbeat intervals, so the rejection arrives before
-   * the timeout.
+   * this minimum, the remaining 10% of the timeout equals two heartbeat intervals, so the rejection
+   * arrives before the timeout.
    */
   private final Duration shortestWaitForMembers;
 
@@ -188,7 +191,10 @@ final class ProcessMembership {
           status, edit, (present, wanted) -> ask(present, wanted, endNanos), changed -> done);
     }
 
-    /** The leader is asked even if nothing seems to change, because this member may lag. */
+    /**
+     * Asks the leader for the change. It does so even if the group seems to have the wanted members
+     * already, because this member's configuration may be out of date.
+     */
     private CompletionStage<MembershipOutcome> ask(
         Configuration present, Configuration wanted, long endNanos) {
       hasAskedForChange |= !present.isSameAs(wanted);

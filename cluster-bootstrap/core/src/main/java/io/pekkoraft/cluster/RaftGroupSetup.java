@@ -62,9 +62,9 @@ public final class RaftGroupSetup {
 
   /**
    * Returns a copy that forms the group on the given processes only. Start the group with the same
-   * ids in each of them. These processes need not be founders of the cluster, because {@code
-   * pekko-raft.node.join} does not apply to this group. Once the group exists, its log decides who
-   * the members are. This option replaces {@link #joining}.
+   * ids in each of them. They form the group even if they set {@code pekko-raft.node.join}, because
+   * that setting does not apply to this group. Once the group exists, its log decides who the
+   * members are. This option overrides an earlier call of {@link #joining}.
    *
    * @param ids the {@code pekko-raft.node.id} of each process, in any order, including this one
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
@@ -92,7 +92,7 @@ public final class RaftGroupSetup {
    * Returns a copy that joins a group which runs on other processes, as {@code
    * pekko-raft.node.join} does for all groups. The member waits until it finds the group, or until
    * {@link PekkoRaft#form(String, Collection, java.time.Duration)} forms it. It votes once it has
-   * caught up. This option replaces {@link #formedOn}.
+   * caught up. This option overrides an earlier call of {@link #formedOn}.
    */
   public RaftGroupSetup joining() {
     return with(new Participation.Joins(false));

@@ -7,15 +7,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * This process's member of a group, as returned by {@link PekkoRaft#start}. Until the group has
- * formed, requests are refused with a reason that says what is missing. It is thread-safe.
+ * formed, requests are refused with a reason that says what is missing. The member is thread-safe.
  */
 @StableApi
 @DoNotInherit
 public interface RaftMember extends RaftGroup {
 
   /**
-   * Returns the identity of this member. The names come from the configuration, and the incarnation
-   * comes from the data directory.
+   * Returns the identity of this member. The cluster name and the node id come from the
+   * configuration, and the incarnation comes from the data directory.
    */
   Identity identity();
 

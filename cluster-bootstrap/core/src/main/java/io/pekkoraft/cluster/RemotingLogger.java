@@ -24,7 +24,8 @@ import scala.runtime.BoxedUnit;
  *
  * <ul>
  *   <li>Remoting warnings that need no action are logged at INFO level.
- *   <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning.
+ *   <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning for
+ *       each peer.
  *   <li>If a tool connects without knowing the name of this actor system, the logger sends it that
  *       name.
  *   <li>An error about a missing serializer gets advice on how to fix it.

@@ -32,15 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a restored or recovered node from replacing groups that still work. Members and clients
- * abandon their epoch as soon as they hear of a later one. So before such a node starts any member,
- * it asks the other processes for their status. The question does not reveal the node's new epoch.
+ * Keeps a restored or recovered node from replacing groups that still work. Such a node has a later
+ * epoch, and members and clients abandon their own epoch as soon as they hear of a later one. So
+ * before the node starts any member, it asks the other processes for their status. The question
+ * does not reveal the node's new epoch.
  *
- * <p>If the other nodes do not answer, the members may start, because those nodes may be lost. But
- * they may also be silent because this node has a wrong certificate or address. So the {@link
- * RestoreMark} stays in the data directory, and each later start asks again until another node has
- * joined. The wait for answers is counted in rounds of questions, so that a stall of this process
- * does not shorten it.
+ * <p>If the other nodes do not answer, this node starts its members anyway, because those nodes may
+ * be lost. But they may also be silent because this node has a wrong certificate or address. So the
+ * {@link RestoreMark} stays in the data directory, and each later start asks again until another
+ * node has joined. The wait for answers is counted in rounds of questions, so that a stall of this
+ * process does not shorten it.
  *
  * <p>A process that is still starting its members cannot say yet whether their groups work. The
  * check waits longer for it, and then treats it like a silent process.
@@ -50,8 +51,8 @@ final class RestoreCheck {
   private static final Duration ROUND = Duration.ofMillis(500);
 
   /**
-   * The number of rounds to wait even if all known processes have answered. It gives members that
-   * the configuration does not list the time to connect to this node.
+   * The number of rounds to wait even if all known processes have answered. During this wait,
+   * members that are not listed in the configuration can connect to this node.
    */
   private static final int FEWEST_ROUNDS = 6;
 
@@ -122,8 +123,8 @@ final class RestoreCheck {
   }
 
   /**
-   * Removes the {@link RestoreMark} if another node has joined. Configurations of earlier epochs do
-   * not count.
+   * Removes the {@link RestoreMark} if another node has joined. A configuration from an earlier
+   * epoch, which does not list this node's new incarnation, is ignored.
    */
   void onMembers(Configuration members) {
     if (members.has(owner.id(), owner.incarnation())
@@ -205,7 +206,10 @@ final class RestoreCheck {
         .thenApply(all -> notRunning);
   }
 
-  /** Tells a process that is starting from a client, and from a node with an empty disk. */
+  /**
+   * Completes with whether the process stores data of any of these groups. If it does, it is still
+   * starting their members. A client, or a node with an empty disk, has no such data.
+   */
   private CompletionStage<Boolean> hasDataOfAny(String process, Set<String> groups) {
     if (groups.isEmpty()) {
       return CompletableFuture.completedFuture(false);

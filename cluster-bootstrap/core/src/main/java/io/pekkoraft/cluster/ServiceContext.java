@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of the extension that a {@link SystemService} can use.
  *
- * @param awaited null in a process without a member
+ * @param awaited the groups that must start before the process is ready; null in a process without
+ *     a member
  */
 @InternalApi
 public record ServiceContext(

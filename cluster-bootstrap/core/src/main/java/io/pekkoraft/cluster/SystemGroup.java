@@ -20,7 +20,8 @@ public interface SystemGroup {
 
   /**
    * Whether the group is hidden: remote clients cannot send it commands, and lists of the
-   * application's groups omit it. The wire format of those lists supports only one hidden group.
+   * application's groups omit it. At most one group can be hidden, because the message that lists a
+   * process's groups can carry only one hidden name.
    */
   boolean isWithheld();
 

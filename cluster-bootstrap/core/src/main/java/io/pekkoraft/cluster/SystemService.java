@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A product in another jar that runs system groups in this process, such as the replicated journal.
- * That jar's {@code reference.conf} names a {@link Provider} below {@code
- * pekko-raft.system-services}. Implementations are safe to use from any thread.
+ * A feature, such as the replicated journal, that is shipped in another jar and runs {@link
+ * SystemGroup}s in this process. That jar's {@code reference.conf} names a {@link Provider} below
+ * {@code pekko-raft.system-services}. Implementations are safe to use from any thread.
  */
 @InternalApi
 public interface SystemService {
@@ -61,7 +61,7 @@ public interface SystemService {
    */
   void requireUnreserved(String group);
 
-  /** Returns the health of the service itself, apart from that of its members. */
+  /** Returns the health of the service itself, without the health of the members of its groups. */
   CompletionStage<RaftHealth> health();
 
   /**
@@ -83,7 +83,7 @@ public interface SystemService {
 
   /**
    * Returns a function that asks the remote members of one of the {@link #usedGroups} to explain
-   * its status. The result is empty if this process has a member of the group.
+   * that group's status. The result is empty if this process has a member of the group.
    */
   Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group);
 

@@ -76,8 +76,9 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     void learnt(Map<NodeId, String> addresses);
 
     /**
-     * Called when another process has this node's id. The call is repeated for every message from
-     * that process, because a local member may begin to rejoin later and must then be stopped too.
+     * Called when another process has this node's id. The listener then stops the local members
+     * that are trying to join their groups. A member may begin to rejoin at any later time, so the
+     * call is repeated for every message from that process.
      *
      * @param isNews true only for the first call after each start of the other process
      */

@@ -46,8 +46,8 @@ public final class BackupAge implements Extension {
   }
 
   /**
-   * Forgets the backups whose names do not match, because this process is no longer responsible for
-   * them.
+   * Keeps only the backups whose names match the predicate. This process is no longer responsible
+   * for the other backups.
    */
   void retain(Predicate<String> names) {
     times.keySet().removeIf(names.negate());

@@ -90,7 +90,10 @@ public final class BackupDriver {
 
   private boolean isComplete = true;
 
-  /** Checks the survey, and creates the directory of the new set. Blocks. */
+  /**
+   * Checks that the processes in the {@link BackupSurvey} can supply a set, and creates the
+   * directory of the new set. Blocks.
+   */
   private BackupDriver(
       ActorSystem<?> system,
       String contact,
@@ -106,7 +109,7 @@ public final class BackupDriver {
     this.mayBlock = mayBlock(system);
     if (!survey.older().isEmpty()) {
       throw new IOException(
-          "a set needs pekko-raft 0.4.0 or newer in all processes, and these are older: %s. Until then, use scheduled backups or RaftGroup.backup"
+          "a set needs pekko-raft 0.4.0 or newer in all processes, and these are older: %s. Until they are upgraded, use scheduled backups or RaftGroup.backup"
               .formatted(String.join(", ", survey.older())));
     }
     Optional<String> obstacle = survey.obstacle();
@@ -164,7 +167,8 @@ public final class BackupDriver {
               if (failure != null) {
                 BackupSets.delete(directory);
               }
-              // Unfinished sets are deleted last, because the new set can link to their files.
+              // Unfinished sets are deleted last, because the new set can reuse their files through
+              // hard links.
               sets.deleteUnfinished(directory, failure == null);
             },
             mayBlock)
@@ -237,8 +241,8 @@ public final class BackupDriver {
 
   /**
    * Chooses the member to fetch from. The first attempts use the member that supplied the last set,
-   * because that set already has most of this member's files. That member may lag, so later
-   * attempts use the leader.
+   * because most of its files are in that set and need not be fetched again. That member may lag,
+   * so later attempts use the leader.
    */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
@@ -310,8 +314,9 @@ public final class BackupDriver {
   }
 
   private CompletionStage<Done> fetchAlone(String group) {
-    // Many groups can lack a leader at once, so only the first group with a problem gets retries,
-    // which leave time for an election. Later groups get a single attempt.
+    // Many groups can lack a leader at once, so only the first group with a problem is retried.
+    // Those retries also give the later groups time to elect a leader, so each of them gets a
+    // single attempt.
     return attempt(troubles.isEmpty() ? 1 : ATTEMPTS, number -> fetchCurrent(group, number))
         .exceptionallyCompose(
             failure ->
@@ -347,7 +352,8 @@ public final class BackupDriver {
    * Handles a group that is in the last set, but that no process has now. The group's disks may be
    * lost, so its last backup is copied into the new set. The group is left out in only two cases:
    * it is known to be deleted, or the last set is from before a restore, a recovery or a new
-   * formation. Such a set is kept anyway.
+   * formation. In the second case the backup is not lost, because {@link BackupSets#deleteOld}
+   * keeps such a set.
    */
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();

@@ -16,7 +16,7 @@ public final class BackupProgress {
     share = ", %d of %d MiB".formatted(position >> 20, length >> 20);
   }
 
-  /** Returns the bytes that came over the network. */
+  /** Returns the number of bytes that were fetched over the network. */
   public synchronized long fetchedBytes() {
     return fetched;
   }

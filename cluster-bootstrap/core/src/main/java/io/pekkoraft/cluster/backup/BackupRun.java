@@ -64,8 +64,8 @@ final class BackupRun {
   }
 
   /**
-   * Asks a member for a step that needs neither a log index nor a file offset as its argument.
-   * Returns the index from the reply.
+   * Asks a member to perform a {@link Step} that needs neither a log index nor a file offset as its
+   * argument. Returns the log index from the reply.
    */
   CompletionStage<Long> ask(Step step, Holder member, int attempt) {
     return ask(step, member, attempt, 0, 0, TIMEOUT).thenApply(RemoteAnswer.Backup::index);
@@ -90,8 +90,9 @@ final class BackupRun {
   }
 
   /**
-   * Whether the application has deleted a group since its last backup. Deletions before that backup
-   * are ignored, because such a deletion may only have taken the group off one process.
+   * Whether the application has deleted a group since the group was last backed up. Deletions
+   * before that backup are ignored, because such a deletion may only have taken the group off one
+   * process.
    *
    * @param source the node that supplied the last backup. A deletion on that node counts no matter
    *     when it happened

@@ -41,9 +41,8 @@ import scala.concurrent.ExecutionContextExecutor;
 /**
  * Periodically backs up the groups that this process leads, as configured in {@code
  * pekko-raft.backup}. The time of the last backup is read from the file names, so a new leader
- * continues the schedule. A group that is restored, recovered or formed again is a new incarnation
- * of that group. Backups of other incarnations are never deleted, because they may hold the only
- * copy of lost writes.
+ * continues the schedule. A group that is restored, recovered or formed again begins a new epoch.
+ * Backups from other epochs are never deleted, because they may hold the only copy of lost writes.
  *
  * <p>Each leader backs up its own group, because the groups need no common point in time. The
  * journal's partitions do need one, so an application with the journal uses {@link SetSchedule}
@@ -56,7 +55,8 @@ public final class BackupSchedule {
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofMinutes(1);
   static final String NO_DIRECTORY = "there is no such directory: create or mount it";
   static final String NO_LINKS =
-      "the directory has no hard links, so each backup takes as much space as a full copy";
+      "the directory's file system has no hard links, so each backup takes as much space as a full"
+          + " copy";
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
@@ -218,7 +218,10 @@ public final class BackupSchedule {
     return look(group -> true);
   }
 
-  /** Clears the reported problems and ages, because this schedule no longer writes the backups. */
+  /**
+   * Clears the reported problems and backup ages. {@link SetSchedule} calls this method whenever it
+   * does not need separate backups of each group from this process.
+   */
   void rest() {
     reported.keySet().forEach(group -> listener.troubled(group, ""));
     reported.clear();
@@ -424,7 +427,7 @@ public final class BackupSchedule {
     }
   }
 
-  /** Selects the scheduled backups of this incarnation of the group, in their given order. */
+  /** Selects the scheduled backups from this epoch of the group, and keeps their order. */
   private static List<Path> own(GroupIdentity identity, List<StoredBackup> backups) {
     return backups.stream()
         .filter(backup -> backup.group().equals(identity))

@@ -120,9 +120,9 @@ public final class BackupSets {
   }
 
   /**
-   * Rejects a directory that holds backups of another cluster, of another journal, or of a group
-   * that has since replaced the running one. A restore would wrongly take the new set for a newer
-   * state of the data in those backups.
+   * Rejects a directory that holds backups of another cluster, of another journal, or from a later
+   * epoch of a running group. Otherwise a restore would mistake the new set for a newer version of
+   * those backups.
    *
    * @param present the running groups, by name
    * @param partitions the groups whose existing backups are compared with the running group; empty
@@ -166,8 +166,8 @@ public final class BackupSets {
    * of the journal are kept. If a group was formed again, the last set that has its old data is
    * kept too.
    *
-   * @param keep the number of complete sets to keep. Up to the same number of incomplete sets are
-   *     kept if they are newer than all complete ones
+   * @param keep the number of complete sets to keep. Incomplete sets are kept only if they are
+   *     newer than all complete ones, and the same limit applies to them
    * @return warnings for the operator
    */
   public List<String> deleteOld(BackupSet written, int keep) {
@@ -214,7 +214,7 @@ public final class BackupSets {
    * Deletes the unfinished sets of earlier runs of the same kind, manual or scheduled.
    *
    * @param isWritten whether this run succeeded. If not, the newest unfinished set is kept, because
-   *     the run that writes it may still succeed
+   *     another run may still be writing it and may succeed
    */
   public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()
@@ -226,7 +226,8 @@ public final class BackupSets {
   }
 
   /**
-   * Deletes a set, manifest first, so that a crash leaves it unfinished. A failure is only logged.
+   * Deletes a set. The manifest is deleted first, so that a partly deleted set counts as unfinished
+   * after a crash. A failure is only logged.
    */
   public static void delete(Path set) {
     try {

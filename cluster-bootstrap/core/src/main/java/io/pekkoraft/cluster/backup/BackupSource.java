@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the backups of this process's members to a local or remote {@link BackupDriver}. A driver
  * can pause a group's writes and keep backups open during its {@link BackupRun}, but it may crash
- * at any time. So paused writes resume after a timeout, and a run's backups are closed when its
- * requests stop.
+ * at any time. So paused writes resume after a timeout, and a run's backups are closed when the
+ * driver stops sending requests.
  */
 public final class BackupSource implements RemoteAdmin.Source {
   /** The longest time for which one request can pause a group's writes. */
@@ -45,7 +45,7 @@ public final class BackupSource implements RemoteAdmin.Source {
   /** The time within which this source answers each request of a driver. */
   static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
 
-  /** The minimum time for which a run's backups stay open after its last request. */
+  /** The minimum time for which a run's backups stay open after the driver's last request. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
@@ -217,9 +217,9 @@ public final class BackupSource implements RemoteAdmin.Source {
   }
 
   /**
-   * Begins a backup and returns its index, or 0 if the member is busy and the driver has to wait.
-   * The request names an entry that the backup must include. The stage fails on a follower that
-   * lacks this entry, because the follower may never receive it.
+   * Begins a backup and returns the index of the last entry in it, or 0 if the member is busy and
+   * the driver has to wait. The request names an entry that the backup must include. The stage
+   * fails on a follower that lacks this entry, because the follower may never receive it.
    */
   private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
     HostedMember member = member(asked);
