@@ -13,10 +13,11 @@ import java.util.List;
  * @param maxEventsCommandBytes the maximum size of a command that consists of a single write of
  *     events. It is the largest size that the group accepts
  * @param maxWaitingBytes how many bytes of writes may be pending before further writes fail.
- *     Snapshot changes fail at half of this limit. A new snapshot is also rejected while the
- *     snapshots being saved add up to this size
+ *     Requests to save or delete a snapshot already fail at half of this limit. A new snapshot is
+ *     also rejected while the total size of the snapshots being saved is at least this limit
  * @param commandsInFlight how many commands may be in flight. Further writes are queued
- * @param fenceByRecovery whether {@link JournalClient#open} fences the id's previous writer
+ * @param fenceByRecovery whether {@link JournalClient#open} fences the previous writer of the
+ *     persistence id, so that its later writes are refused
  */
 public record JournalClientSettings(
     Duration timeout,

@@ -45,7 +45,7 @@ public final class JournalClients implements AutoCloseable {
     this.clients = List.copyOf(created);
   }
 
-  /** Returns the client of the partition that stores an id. */
+  /** Returns the client of the partition that stores the given persistence id. */
   public JournalClient of(String persistenceId) {
     return clients.get(partitioning.ofId(persistenceId));
   }

@@ -34,8 +34,8 @@ final class PageReader {
   }
 
   /**
-   * Reads a page. If the epoch has ended, a read with a minimum log index fails, because indexes
-   * are valid only within one epoch. Any other read is retried in the new epoch.
+   * Reads a page. If the given epoch has ended, a read that requires a minimum log index fails,
+   * because indexes are valid only within one epoch. Any other read is retried in the new epoch.
    */
   <T> CompletableFuture<JournalPage<T>> read(
       GroupEpoch epoch,

@@ -25,9 +25,9 @@ final class PendingChange {
   /** The changes in one lane are sent one at a time, which keeps their order. */
   record Lane(Kind kind, String persistenceId) {
     /**
-     * Returns the lane for a change. Deletions share the lane of events, so that they cannot delete
-     * a later write. Changes to the migration lock use that lane too, which keeps them in order
-     * with the operations of an import.
+     * Returns the lane for a change. Deletions of events share the lane of event writes, so that a
+     * deletion cannot remove events that were written after it was requested. Changes to the
+     * migration lock use that lane too, which keeps them in order with the operations of an import.
      */
     static Lane of(Kind kind, String persistenceId) {
       return new Lane(
@@ -40,7 +40,10 @@ final class PendingChange {
   final GroupEpoch epoch;
   final CompletableFuture<Long> result = new CompletableFuture<>();
 
-  /** The size of the snapshot that the change holds until its last part is stored, or 0. */
+  /**
+   * The size of the snapshot that this change saves, or 0 if it saves none. The snapshot stays in
+   * memory until its last part is stored.
+   */
   final int snapshotBytes;
 
   private @Nullable LongFunction<JournalOperation> steps;
@@ -77,9 +80,9 @@ final class PendingChange {
   }
 
   /**
-   * Makes the next operation.
+   * Creates and encodes the next operation to send.
    *
-   * @throws IllegalArgumentException if it is not valid
+   * @throws IllegalArgumentException if that operation is not valid
    */
   void prepare(long value, long newDeadline) {
     JournalOperation step = Objects.requireNonNull(steps).apply(value);

@@ -54,7 +54,8 @@ final class SeenClock {
    * Records the clock value in a partition's answer, and warns if this node's time stays ahead of
    * it.
    *
-   * @param clock the partition's clock, or 0 in state machine version 1
+   * @param clock the partition's clock, or 0 if the partition runs state machine version 1, which
+   *     does not report its clock
    * @param proposed the time of day that this node sent in the command
    */
   void answered(long clock, long proposed) {

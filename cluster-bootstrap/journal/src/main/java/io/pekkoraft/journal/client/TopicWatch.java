@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wakes the live queries of a process when their {@link Topic} is written. All waiting queries
- * share one long-polling read. The group replies to this read after it has applied its next entry.
- * The answer lists the topics that were written since the previous answer. Thread-safe.
+ * share one long-polling read. The partition answers this read only after it has applied a new log
+ * entry. The answer lists the topics that were written since the previous answer. Thread-safe.
  *
  * <p>No write is missed: each answer starts at the log index where the previous one ended, and a
  * new waiter is first checked against the earlier answers. If the writes in some index range are
@@ -43,7 +43,7 @@ final class TopicWatch {
   private final PageReader reader;
   private final Map<Long, Set<Wait>> waitsByName = new LinkedHashMap<>();
 
-  /** The writes up to the index {@code checked} of the epoch {@code watched}. */
+  /** The recent writes in the epoch {@code watched}, up to the log index {@code checked}. */
   private final RecentWrites known = new RecentWrites();
 
   private long checked;
@@ -150,7 +150,7 @@ final class TopicWatch {
           waitsByName.getOrDefault(write.name(), Set.of()).stream()
               .filter(wait -> wait.isEndedBy(write))
               .toList();
-      woken.forEach(this::forget); // so that the next write does not look at them
+      woken.forEach(this::forget); // so that later writes do not match them again
       over.addAll(woken);
     }
     checked = page.index();

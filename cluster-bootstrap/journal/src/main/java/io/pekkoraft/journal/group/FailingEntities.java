@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 /**
  * Notices when several entities keep failing in this process's serializers or event adapters. A
  * {@link WorkTrial}, which tests whether a partition can be used, cannot detect this, because it
- * uses neither. Thread-safe.
+ * uses no serializer and no event adapter. Thread-safe.
  *
  * <p>Such failures do not affect the node's readiness, because the same code or data may fail on
  * every node.

@@ -56,7 +56,10 @@ public record JournalConfiguration(
     }
   }
 
-  /** Logs a warning if this section of a read journal chooses the deprecated offsets. */
+  /**
+   * Logs a warning if the given read journal configuration selects timestamp offsets, which are
+   * deprecated.
+   */
   public static void warnOfTimestampOffsets(Config query) {
     if (query.getString("offsets").equals("timestamp")) {
       LoggerFactory.getLogger(JournalConfiguration.class)
@@ -68,7 +71,10 @@ public record JournalConfiguration(
     }
   }
 
-  /** RocksDB needs real files. On a simulated disk, an in-memory store is used instead. */
+  /**
+   * Returns whether the store is a RocksDB database. RocksDB needs real files, so on a simulated
+   * disk an in-memory store is used instead.
+   */
   public boolean usesRocksDb() {
     return storageProvider.equals(DirectoryStorageProvider.class.getName());
   }
@@ -111,8 +117,9 @@ public record JournalConfiguration(
   }
 
   /**
-   * Returns 1 if the operator has turned version 2 off in {@code pekko-raft.without-features}. This
-   * choice has no setting of its own, because an older release would refuse an unknown key.
+   * Returns the newest allowed version of the state machine. That is 1 if the operator has turned
+   * version 2 off in {@code pekko-raft.without-features}. This choice has no setting of its own,
+   * because an older release would refuse an unknown key.
    */
   private static int allowedVersion(Config all) {
     boolean isHeld = all.getStringList("pekko-raft.without-features").contains("journal-2");

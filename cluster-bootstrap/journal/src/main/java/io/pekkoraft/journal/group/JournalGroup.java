@@ -256,7 +256,10 @@ public final class JournalGroup implements SystemService {
     return outlived;
   }
 
-  /** Returns new clients that have their own boot ids. The caller has to close the clients. */
+  /**
+   * Returns new clients. They have their own boot ids, so the journal treats them as the clients of
+   * another process. The caller has to close them.
+   */
   public JournalClients separateClients() {
     List<GroupRoute> groups = partitions.stream().map(JournalPartition::group).toList();
     return new JournalClients(here.system(), settings.partitioning(), groups, settings.client());
@@ -278,7 +281,8 @@ public final class JournalGroup implements SystemService {
     for (JournalPartition partition : partitions) {
       GroupRoute route = partition.group();
       if (awaited == null && !readiness.hasAnswered(partition)) {
-        // Only the remote client knows why it finds no leader.
+        // Wait for the route first, because only its remote client can report why no leader is
+        // found.
         found = found.thenCombine(route.whenReady(timeout), (others, own) -> own);
       }
     }
@@ -299,7 +303,7 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    ? readiness.ofPartitions(true) // ignores the lock, so that an import can resume
+                    ? readiness.ofPartitions(true) // an import must be able to resume while locked
                     : CompletableFuture.completedFuture(own));
   }
 

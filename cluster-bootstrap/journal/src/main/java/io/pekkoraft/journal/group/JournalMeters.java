@@ -53,7 +53,7 @@ final class JournalMeters {
         () -> (double) agent.stalled().toSeconds());
     meters.counter(
         "pekko.raft.journal.moves.abandoned",
-        "Moves that this node has given up because they did not advance",
+        "Moves of replicas that this node has given up because they did not advance",
         tags,
         agent::movesGivenUp);
   }

@@ -194,7 +194,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                 outcome -> outcome instanceof Outcome.Committed committed ? committed.index() : 0L);
   }
 
-  /** Returns the view of the group for a process without a member. */
+  /** Returns a view of this partition that asks remote members for its health and status. */
   RemotePartition remoteView() {
     String placementGroup =
         isPlaced() && groups.data() == null
@@ -227,7 +227,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
     byte[] emptyBatch = StoreCommits.emptyBatch();
-    // Old files use disk space for as long as a commit or a snapshot links to them.
+    // The store's old files use disk space for as long as one of its commits (checkpoints on disk)
+    // or a snapshot has hard links to them.
     OrderedStore.Committer committer =
         () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
@@ -250,14 +251,16 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
-  /** Reads all files of the local store. The member reports and repairs any damage. */
+  /**
+   * Reads all files of the local store to find damage, which the member then reports and repairs.
+   */
   CompletionStage<?> verifyStore() {
     Hosted present = hosted;
     if (present == null) {
       return CompletableFuture.completedFuture(Done.done());
     }
-    // A member checks its store for damage only after a request. It may be idle, so send it a
-    // query.
+    // A member notices that its store is damaged only after a request. The member may be idle, so
+    // send it a query after the verification.
     byte[] query = new PageQuery.LastStamp().encode();
     return present
         .store()
@@ -298,7 +301,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     if (isPlaced()) {
       startPeriodicTasks();
       boolean isHeld = Objects.requireNonNull(awaited).held().contains(name);
-      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // needs no placement table
+      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // before placement is known
     }
     LocalMember member = host(UnaryOperator.identity());
     if (data.owner().witness()) {

@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Each replica that this node should have is ready.
  *   <li>Each partition has answered at least once since this process started, and at least one
- *       partition works now. If all had to work, one failed partition would make every node
- *       unready.
+ *       partition works now. If all partitions had to work, one failed partition would make every
+ *       node unready.
  *   <li>Each partition that this node stores passes the test read of its {@link WorkTrial}.
  *   <li>No partition is locked by an import.
  * </ul>
  *
  * <p>If a process without a member cannot find the journal that it has been using, it reports that
- * it is alive but not ready, so that it is not restarted. The members may have started without
- * their volumes and formed a new, empty journal. After a restart, this process could adopt that
- * journal.
+ * it is alive but not ready, so that it is not restarted. A restart would be dangerous: the members
+ * may have started without their volumes and formed a new, empty journal, which the restarted
+ * process could adopt.
  */
 final class JournalReadiness {
   private static final byte[] LOCK = new PageQuery.LockState().encode();
@@ -54,7 +54,10 @@ final class JournalReadiness {
    */
   private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
 
-  /** The trials in the order of the partitions; empty until the clients have started. */
+  /**
+   * The {@link WorkTrial} of each partition, in the order of the partitions; empty until the
+   * clients have started.
+   */
   private volatile List<WorkTrial> trials = List.of();
 
   /**

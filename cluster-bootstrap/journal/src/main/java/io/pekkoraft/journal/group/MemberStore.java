@@ -16,9 +16,10 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that is opened lazily, when the local member first needs its state. Opening is slow, and
- * this way it runs on the state machine's thread, where a failure is reported in the member's
- * status. Also, a member that replaces a damaged member gets a new store.
+ * A store that is opened lazily, when the local member first needs its state. Opening is slow and
+ * can fail. Because it is lazy, it runs on the state machine's thread, and a failure is reported in
+ * the member's status. Lazy opening also lets the store be opened afresh when a damaged member is
+ * replaced.
  *
  * <p>The store is inside the group's directory, so that it is lost, set aside and recovered
  * together with the log.
@@ -68,7 +69,10 @@ final class MemberStore implements OrderedStore {
     return present;
   }
 
-  /** Closes the files, so that their directory can be moved. The next member opens them again. */
+  /**
+   * Closes the files, so that their directory can be moved. The store is opened again when a
+   * restarted member needs it.
+   */
   synchronized void release() {
     OrderedStore present = store;
     store = null;

@@ -19,13 +19,17 @@ public final class OutlivedEntities {
   private static final Duration STOP_WITHIN = Duration.ofMinutes(1);
 
   /**
-   * Bounds the memory use if the application's persistence ids do not begin with an entity type.
+   * The maximum size of {@link #types}. Without a limit, the set could grow with every entity if
+   * the application's persistence ids do not begin with an entity type.
    */
   private static final int MAX_TYPES = 10_000;
 
   private final ActorSystem<?> system;
 
-  /** The entity types that use the journal here. Other entities keep running. */
+  /**
+   * The types of the entities that use the journal on this node. Entities of other types are not
+   * stopped.
+   */
   private final Set<String> types = ConcurrentHashMap.newKeySet();
 
   OutlivedEntities(ActorSystem<?> system) {

@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 final class PartitionCountCheck {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCountCheck.class);
 
-  /** The longest wait for the journal before the other processes are asked for their groups. */
+  /**
+   * If the journal is not found within this time, the other processes are asked for their group
+   * names, which show their partition count.
+   */
   private static final Duration ASK_AFTER = Duration.ofSeconds(10);
 
   private PartitionCountCheck() {}
@@ -43,8 +46,9 @@ final class PartitionCountCheck {
   }
 
   /**
-   * Returns a stage that completes like {@code ready}. If that fails and another process has a
-   * different partition count, the failure reports the difference.
+   * Returns a stage that completes like {@code ready}. If {@code ready} fails and another process
+   * has a different partition count, the returned stage fails with a message that gives both
+   * counts.
    */
   static CompletionStage<Done> explain(
       ActorSystem<?> system,

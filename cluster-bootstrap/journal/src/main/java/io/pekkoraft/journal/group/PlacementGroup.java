@@ -122,14 +122,17 @@ final class PlacementGroup implements SystemGroup {
 
   /**
    * Entities do not need this group, so it is left out of the usual readiness check. {@link
-   * #healthOfReplicas} applies a weaker one.
+   * #healthOfReplicas} applies a weaker check to it.
    */
   @Override
   public boolean decidesReadiness() {
     return false;
   }
 
-  /** Returns whether a new version of the application is adding the journal to this node. */
+  /**
+   * Returns whether a rollout of the application is enabling the journal on this node for the first
+   * time.
+   */
   boolean isBeingAdded(AwaitedGroups awaited) {
     LocalMember member = groups.byName().get(name());
     return !hasData && member != null && awaited.isBeingAdded(member, groups);
@@ -197,7 +200,8 @@ final class PlacementGroup implements SystemGroup {
 
   /**
    * Waits until this process has deleted its copies of the partitions that have just moved away.
-   * Such a copy would count as hosted here, but could not change its group's membership.
+   * Until then, such a partition would count as hosted here, although this process can no longer
+   * change its membership.
    */
   private CompletionStage<Done> afterDeletions(Duration longest) {
     CompletableFuture<Done> over =
@@ -272,8 +276,8 @@ final class PlacementGroup implements SystemGroup {
   /**
    * Returns whether the local member is an established member of the placement group. No leader is
    * required, since losing a zone can cost this group its majority while all partitions work. A
-   * member that has lost its disk is established only when it can vote again, so that a rollout
-   * does not replace the next disk too early.
+   * member that has lost its disk is established only when it can vote again. Until then the node
+   * is not ready, so that a rollout does not go on to replace the next node's disk.
    */
   private boolean isEstablished(LocalMember member, RaftStatus status) {
     if (hasData && !hadTable && member.epoch() == 0) {

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the progress and the failures of one projection. Thread-safe. */
 public final class ProjectionProgress {
 
-  /** Long enough that a single restart or a slow envelope does not count as stuck. */
+  /**
+   * A projection counts as stuck after this long without progress. The time is long enough to
+   * tolerate a single restart or a slow envelope.
+   */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
   /**
@@ -29,8 +32,8 @@ public final class ProjectionProgress {
   private @Nullable Supplier<EnvelopePosition> envelope;
 
   /**
-   * The offset is stored as a durable state. This is the revision of that state on which the
-   * current progress is based.
+   * The revision of the stored offset on which the current progress is based. The offset has
+   * revisions because it is stored as a durable state.
    */
   private long revision;
 
@@ -76,8 +79,8 @@ public final class ProjectionProgress {
   }
 
   /**
-   * Records a new revision of the stored offset. Either the projection wrote it, or the write left
-   * the offset unchanged.
+   * Records a new revision of the stored offset. Call it only if the projection itself wrote that
+   * revision, or if the revision has the same offset as the previous one.
    */
   public synchronized void saved(long stored) {
     if (comesFrom(stored - 1)) {

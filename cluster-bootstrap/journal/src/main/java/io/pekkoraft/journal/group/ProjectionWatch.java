@@ -83,7 +83,7 @@ public final class ProjectionWatch implements Extension {
     Map<String, String> tags = Map.of("projection", name.toString());
     meters.seconds(
         "pekko.raft.journal.projection.lag",
-        "The age of the event that a projection is at, or 0 while it waits for events",
+        "The age of the event that a projection is handling, or 0 while it waits for events",
         tags,
         () -> progress.leastLag().map(lag -> lag.toMillis() / 1000.0).orElse(Double.NaN));
     meters.seconds(

@@ -86,8 +86,8 @@ final class RemotePartition {
   }
 
   /**
-   * Adds the addresses of the storage nodes, because the partition may no longer be on any of the
-   * {@code listed} nodes.
+   * Adds the addresses of the storage nodes, because the partition may have moved away from all
+   * nodes whose addresses are in {@code listed}.
    */
   private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
     if (placementGroup == null) {

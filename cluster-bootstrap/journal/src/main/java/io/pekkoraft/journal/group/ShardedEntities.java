@@ -43,8 +43,8 @@ public final class ShardedEntities {
   }
 
   /**
-   * Stops the entities directly. It does not send their stop messages, because an entity that
-   * handles one could store its old state again.
+   * Stops the entities directly. The stop messages that are configured in Cluster Sharding are not
+   * sent, because an entity that handles one could store its old state again.
    *
    * @param isOutdated selects entities by their persistence ids
    * @return a stage with the ids of the stopped entities, which completes when they have ended

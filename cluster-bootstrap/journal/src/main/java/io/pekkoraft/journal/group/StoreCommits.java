@@ -13,9 +13,9 @@ import scala.concurrent.ExecutionContext;
 /**
  * Commits a partition's store, that is, makes its current state durable. This happens periodically
  * and when free disk space shrinks. Files that RocksDB has replaced stay on disk until the next
- * commit, and still contain deleted data. They can fill the disk even without writes, because
- * RocksDB rewrites files when they reach a certain age, and many reach it together. This class
- * watches the free space, so that it need not track those files.
+ * commit, and still contain deleted data. Such files can fill the disk even without writes, because
+ * RocksDB rewrites each file at a certain age, and many files reach that age together. This class
+ * does not track the replaced files, but watches the free space instead.
  */
 final class StoreCommits {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
@@ -38,7 +38,10 @@ final class StoreCommits {
     this.hosted = hosted;
   }
 
-  /** Returns a no-op command, which gives the store's next commit a new log index. */
+  /**
+   * Returns a no-op command. Proposing it advances the log, so that the store can be committed
+   * again at a new log index.
+   */
   static byte[] emptyBatch() {
     return new JournalBatch(1, 0, 0, 0, List.of()).encode();
   }

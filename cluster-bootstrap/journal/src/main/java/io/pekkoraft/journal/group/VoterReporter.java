@@ -38,17 +38,17 @@ final class VoterReporter {
   private static final Duration WHILE_NOT_READY = Duration.ofMillis(100);
 
   /**
-   * The timeout of a report, and the delay after an unknown outcome. The state machine keeps only
-   * the last few reports, so faster retries could displace the other voters' reports with
-   * duplicates.
+   * The timeout of a report, and the delay before a retry if the report's outcome is unknown. The
+   * state machine keeps only the last few reports, so faster retries could displace the other
+   * voters' reports with duplicates.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * How often the disk is checked while one log segment's worth of data is stored. When the log
-   * cannot allocate its next segment, about an eighth of a segment is still free. The low disk must
-   * be reported before that space is used up. Otherwise the log has no room for the recoveries of
-   * entities or for deletions either.
+   * How often the disk is checked while one log segment's worth of data is stored. When the disk is
+   * too full for the log's next segment, about an eighth of the current segment is still free. The
+   * partition must learn that the disk is low before that space is used up. Otherwise the log has
+   * no room even for the commands that recover entities or delete data.
    */
   private static final int CHECKS_PER_SEGMENT = 32;
 
@@ -113,7 +113,7 @@ final class VoterReporter {
   }
 
   private CompletionStage<Duration> check(LocalMember member) {
-    long epoch = member.epoch(); // read before the status: a new epoch can have a lower version
+    long epoch = member.epoch(); // read first: a new epoch can lower the state machine version
     return member
         .status()
         .thenComposeAsync(status -> reportIfDue(member, epoch, status), here.mayBlock());
@@ -159,8 +159,8 @@ final class VoterReporter {
   }
 
   /**
-   * Returns how many voters that have a store are needed for a majority, if all witnesses count
-   * towards it.
+   * Returns how many of the voters that have a store are needed to form a majority together with
+   * all witnesses.
    */
   private static int neededOf(List<NodeId> stores, Configuration members) {
     return IntStream.range(1, stores.size())

@@ -80,8 +80,9 @@ final class WorkTrial {
   }
 
   /**
-   * Sends the trial's command, unless this process has never tried to write. Any command starts the
-   * partition's clock, and after that an import can no longer keep the original offsets of the
+   * Sends the trial's command, but only if this process has tried to write. Otherwise the journal
+   * may still be waiting for an import. Any command starts the clock from which the partition
+   * assigns offsets, and after that an import can no longer keep the original offsets of its
    * events.
    */
   private CompletableFuture<RaftHealth> write() {
@@ -99,8 +100,8 @@ final class WorkTrial {
   }
 
   /**
-   * Keeps this node ready. The trial's read has reached the leader, so writes would fail on other
-   * nodes too.
+   * Reports this node as ready although the trial's command has failed. The trial's read has
+   * reached the leader, so the fault is not in this node, and writes would fail on other nodes too.
    */
   private RaftHealth afterFailedWrite(Throwable thrown) {
     return readyBut("answers reads, but writes fail. It may be overloaded. " + messageOf(thrown));

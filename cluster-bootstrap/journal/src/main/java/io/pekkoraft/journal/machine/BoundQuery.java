@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query with everything that its answer depends on. If the store is a captured view, any thread
- * may answer it.
+ * A query with everything that its answer depends on. If the store is a captured (immutable) view,
+ * any thread may answer the query.
  *
- * @param condition null in state machine version 1
+ * @param condition the partition's status, or null in state machine version 1
  * @param cachedHead a copy of the cached metadata for the queried persistence id, or null to read
  *     the metadata from the store
  * @param maxKeys the maximum number of keys to scan

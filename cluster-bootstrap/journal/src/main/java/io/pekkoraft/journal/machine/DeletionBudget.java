@@ -4,7 +4,7 @@ package io.pekkoraft.journal.machine;
 final class DeletionBudget {
   private long left;
 
-  /** A unit is about one key or one KiB. */
+  /** Deleting one key, or one KiB of data, costs about one unit. */
   DeletionBudget(long units) {
     left = units;
   }

@@ -6,7 +6,7 @@ import io.pekkoraft.journal.protocol.FieldOutput;
 /**
  * The metadata of a persistence id: its sequence numbers, its owner and its latest write. A process
  * becomes the owner by sending an {@code Open} request when its entity recovers. Each process
- * numbers its requests, and that number is called the request count.
+ * numbers its requests, and a request's serial number is called its request count.
  */
 final class EntityHead {
   /** The highest sequence number that was ever stored, or 0. */
@@ -21,12 +21,15 @@ final class EntityHead {
   long ownerCount;
 
   /**
-   * The request count of the owner's latest {@code Open}, or 0 if state machine version 1 applied
-   * it.
+   * The request count of the owner's latest {@code Open}, or 0 if that {@code Open} was applied by
+   * state machine version 1, which does not store the count.
    */
   long openCount;
 
-  /** The generation of the migration lock at the latest {@code Open}. */
+  /**
+   * The generation (number of changes) of the journal's import and export lock at the time of the
+   * latest {@code Open}.
+   */
   long openGeneration;
 
   /** The boot id and the request count of the latest stored write, used to detect duplicates. */
@@ -35,8 +38,9 @@ final class EntityHead {
   long writerCount;
 
   /**
-   * For an id without events, the position of its latest {@code Open} among all {@code Open}
-   * requests for such ids. {@link EventTable} uses it to expire the head.
+   * The partition numbers all {@code Open} requests for ids without events. For such an id, this is
+   * the number of its latest {@code Open}. {@link EventTable} uses it to remove the oldest heads
+   * that have no events.
    */
   long emptyOpen;
 

@@ -156,8 +156,8 @@ final class EntitySnapshotTable {
   }
 
   /**
-   * Returns the serial number of the latest request for the id, or 0 unless that request came from
-   * the given boot id.
+   * Returns the serial number of the latest request for the persistence id if that request came
+   * from the process with the given boot id, and otherwise 0.
    */
   private long lastCount(String id, long bootId) {
     byte[] value = store.get(StoreKeys.lastSnapshotRequest(id));

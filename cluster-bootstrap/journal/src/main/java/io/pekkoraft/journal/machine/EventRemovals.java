@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * Removes the keys of deleted events. Work that exceeds a command's budget is stored in a list of
  * pending removals, which a timer processes later. The deletion itself takes effect at once, so
  * that a recovering entity never sees a partly finished deletion. The id's {@link EntityHead}
- * records which events are deleted. A query that does not read the head must check the list
- * instead.
+ * records which events are deleted. A query that does not read the head must check the list of
+ * pending removals instead.
  */
 final class EventRemovals {
   /** The events with {@code after < sequenceNr <= upTo} are deleted, but still have their keys. */
@@ -85,7 +85,7 @@ final class EventRemovals {
 
   /**
    * Removes events in the range, oldest first, until the budget is spent. Returns the sequence
-   * number reached.
+   * number up to which the events are now removed.
    */
   long remove(String id, long after, long upTo, DeletionBudget budget) {
     byte[] ofId = StoreKeys.events(id);

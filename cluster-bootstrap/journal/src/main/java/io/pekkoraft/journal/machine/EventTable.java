@@ -40,8 +40,8 @@ final class EventTable {
   }
 
   /**
-   * @param generation the generation of the migration lock, or -1 in state machine version 1, which
-   *     does not store it
+   * @param generation how many times the journal's import and export lock has changed, or -1 in
+   *     state machine version 1, which does not store this number in the id's head
    */
   OperationResult open(long bootId, JournalOperation.Open open, long generation) {
     String id = open.persistenceId();
@@ -65,7 +65,7 @@ final class EventTable {
    * Assigns the next slot of a ring buffer to an id that is opened but has no events. The {@link
    * EntityHead} of the id that had the slot before is removed, unless that id has been opened again
    * or written since. Clients can open arbitrary ids, so the number of such empty heads needs a
-   * bound. The ring provides one at any request rate, and needs no clock.
+   * bound. The ring bounds their number at any request rate, and needs no clock.
    */
   private long takeRingSlot(String id) {
     long number = ++counters.emptyOpens;
@@ -154,8 +154,8 @@ final class EventTable {
   }
 
   /**
-   * @param isAtomic false in state machine version 1, where a deletion that exceeds the budget
-   *     takes several commands
+   * @param isAtomic whether the whole deletion takes effect in this command. It is false in state
+   *     machine version 1, where a deletion that exceeds the budget takes several commands
    */
   OperationResult delete(
       JournalBatch batch,

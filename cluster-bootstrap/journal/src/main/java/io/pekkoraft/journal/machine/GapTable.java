@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the partition's {@link OffsetGap}s permanently. A restore leaves a gap that is open, which
- * means that it has no upper bound yet. The gap is closed when the partition's clock next advances.
+ * Stores the partition's {@link OffsetGap}s permanently. A gap is a time range without events, and
+ * a query's offset that lies in a gap is invalid. A restore leaves a gap that is open, which means
+ * that it has no upper bound yet. The gap is closed when the partition's clock next advances.
  */
 final class GapTable {
   private static final long OPEN = Long.MAX_VALUE;

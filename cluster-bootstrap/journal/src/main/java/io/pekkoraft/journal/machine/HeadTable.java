@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link EntityHead}s in the store, with a write-back LRU cache. A changed head is written when
- * it leaves the cache or at a {@link #flush}, so a busy entity costs neither a read nor a write of
- * its head for each event. No result depends on what is cached.
+ * The {@link EntityHead}s (the metadata of each persistence id) in the store, with a write-back LRU
+ * cache. A changed head is written when it leaves the cache or at a {@link #flush}, so a busy
+ * entity costs neither a read nor a write of its head for each event. The results of commands and
+ * queries do not depend on which heads are cached.
  */
 final class HeadTable {
   private final OrderedStore store;
@@ -22,7 +23,10 @@ final class HeadTable {
     this.capacity = capacity;
   }
 
-  /** Returns the head, which is all zeros if there is none. After a change, call {@link #put}. */
+  /**
+   * Returns the id's head, or a new head whose fields are all 0 if the id has none. After changing
+   * the head, call {@link #put}.
+   */
   EntityHead get(String id) {
     EntityHead head = cached.get(id);
     return head == null ? read(store, id) : head;

@@ -29,7 +29,7 @@ final class InventoryReads {
   private final StoreView store;
   private final Predicate<byte[]> isDeletedEvent;
 
-  /** The work that is left for this page. A unit is one key or one KiB. */
+  /** How much more work this page may do. Reading one key, or one KiB of data, costs one unit. */
   private long budget;
 
   InventoryReads(StoreView store, Predicate<byte[]> isDeletedEvent, int maxKeys) {
@@ -126,7 +126,7 @@ final class InventoryReads {
     long bytes = (long) key.length + value.length;
     if (table == Table.SNAPSHOTS) {
       SnapshotHeader header = SnapshotHeader.read(new FieldInput(value));
-      int last = header.parts() - 1; // all other parts are equally long
+      int last = header.parts() - 1; // all parts before the last have the same length
       bytes += last * partBytes(header, 0) + partBytes(header, last);
     }
     return new IdSize(id, number, 1, bytes);

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class JournalChanges {
   /**
    * After a restore, the partition's clock jumps at least this far ahead of the time of day, so
-   * that it passes the timestamps of the lost events. A single node with a wrong clock cannot have
-   * moved those timestamps this far ahead.
+   * that it passes the timestamps of the lost events. The jump is enough even if one node had a
+   * wrong clock, because a single node cannot move the partition's clock this far ahead.
    */
   private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
 
@@ -97,15 +97,15 @@ final class JournalChanges {
     }
     if (gaps.isOpen() && now != 0) {
       counters.jump(reports.timeForGap(batch), JUMP_MICROS);
-      // A Close operation advances this partition's clock to the time of another partition. That
-      // may also have happened in the history that the restore has lost, so the offset gap must
-      // extend to that time too.
+      // A Close operation advances this partition's clock to the time of another partition. The
+      // history that the restore has lost may have advanced the clock in the same way. So the
+      // offset gap, which covers the offsets of the lost events, must extend to that time too.
       if (!batch.operations().isEmpty()
           && batch.operations().get(0) instanceof JournalOperation.Close close) {
         counters.close(close.micros());
       }
       gaps.close(counters.micros);
-      counters.limitLead(counters.micros); // so that advanceTo does not jump again
+      counters.limitLead(counters.micros); // so advanceTo makes no second clock jump
     }
     counters.advanceTo(now, batch.epoch());
     if (isVersion2) {
@@ -133,7 +133,7 @@ final class JournalChanges {
       return events.open(batch.bootId(), open, isVersion2 ? migration.generation() : -1);
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
       if (isVersion2 && !deletion.asOwner() && deletion.to() == 0) {
-        events.disown(deletion.persistenceId()); // so the sender may change snapshots
+        events.disown(deletion.persistenceId()); // an owner would block snapshot changes
       }
       return events.delete(batch, deletion, budget, isVersion2);
     } else if (operation instanceof JournalOperation.PutState put) {
@@ -158,9 +158,9 @@ final class JournalChanges {
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
     long before = counters.micros;
-    // Record an offset gap only before the first imported item. An import that began in version 1
-    // has stored items without recording a gap, and a gap recorded now would wrongly include those
-    // items.
+    // An offset gap marks the offsets that the import makes invalid. Record it only for the first
+    // imported item. An import that began in version 1 has stored items without recording a gap,
+    // and a gap recorded now would wrongly include those items.
     Optional<OffsetGap.Cause> first =
         MigrationWrites.newOffsetsOf(operation)
             .filter(cause -> isVersion2 && !gaps.has(cause) && !migration.hasItems(cause));
@@ -181,7 +181,7 @@ final class JournalChanges {
       return OperationResult.FULL;
     }
     if (isVersion2 && !write.asOwner()) {
-      head.disown(); // fence-by-recovery is off, and an earlier owner would block snapshots
+      head.disown(); // fencing is off; an earlier owner would block this writer's snapshots
     }
     events.append(batch.bootId(), head, write);
     return OperationResult.DONE;

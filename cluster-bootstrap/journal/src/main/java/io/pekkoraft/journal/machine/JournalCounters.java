@@ -14,8 +14,8 @@ import io.pekkoraft.journal.store.StoreView;
 final class JournalCounters {
 
   /**
-   * The upper limit for the clock's jump at the start of a new epoch. It leaves room for 2^51 more
-   * stamps.
+   * The upper limit for the clock's jump at the start of a new epoch. Above this limit, there is
+   * still room for 2^51 stamps.
    */
   private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
 
@@ -43,9 +43,10 @@ final class JournalCounters {
   /**
    * Advances the clock to a sender's time of day.
    *
-   * <p>While the clock is ahead of the senders, it advances only by one microsecond per stamp.
-   * After a restore it would then reissue the lost stamps, and readers would skip the new events.
-   * So a new epoch starts at the sender's time plus the previous lead.
+   * <p>While the clock is ahead of the senders, it advances only by one microsecond per stamp. If
+   * such a clock were restored from a backup, it would issue the stamps of the lost events again,
+   * and readers that had seen those stamps would skip the new events. So in a new epoch, the clock
+   * starts at the sender's time plus the previous {@linkplain #leadMicros lead}.
    */
   void advanceTo(long proposedMicros, long ofEpoch) {
     long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));

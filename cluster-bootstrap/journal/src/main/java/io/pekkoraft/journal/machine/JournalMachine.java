@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * error result. Later exceptions are not caught: a store failure is local to this member, so it
  * must stop the member and never become a result.
  *
- * <p>Version 2 keeps the format of commands, so that no client has to know the version before it
- * writes.
+ * <p>Version 2 of the state machine accepts the same command format as version 1, so that no client
+ * has to know the version before it writes.
  */
 public final class JournalMachine
     implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {
@@ -87,7 +87,8 @@ public final class JournalMachine
   }
 
   /**
-   * Creates the state machine of one partition. The head cache is divided among all partitions.
+   * Creates the state machine of one partition. Each partition gets an equal share of the capacity
+   * for cached {@link EntityHead}s.
    *
    * @param allowedVersion see {@link SystemMachine#allowedVersion}
    */
@@ -163,9 +164,10 @@ public final class JournalMachine
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
-    // The removal timer can be lost when an operator skips a failing command, so the voters'
-    // periodic reports restart it. Other commands do not restart a running timer, because it would
-    // then never fire in a busy journal.
+    // The timer that removes the keys of deleted events can be lost when an operator skips a
+    // failing command. So each Report operation, which the voters send periodically, restarts the
+    // timer. Other commands do not restart a running timer, because it would then never fire in a
+    // busy journal.
     boolean startsTimer =
         changes.removals.isEmpty()
             || batch.operations().stream().anyMatch(JournalOperation.Report.class::isInstance);

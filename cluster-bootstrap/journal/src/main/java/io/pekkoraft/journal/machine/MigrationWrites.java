@@ -46,8 +46,8 @@ final class MigrationWrites {
 
   /**
    * Returns the kind of item, events or durable states, to which the operation gives new offsets,
-   * or empty if it assigns none. New offsets need an {@link OffsetGap}, so that queries reject
-   * offsets from the source journal.
+   * or empty if it assigns none. When items get new offsets, an {@link OffsetGap} must be recorded,
+   * so that queries reject the old offsets from the source journal.
    */
   static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ImportEvents imported
@@ -61,8 +61,8 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns whether a client may use ordinary operations. The importing client needs them to save
-   * snapshots.
+   * Returns whether the lock lets a client use ordinary (non-migration) operations. The importing
+   * client may use them, because it needs them to save snapshots.
    */
   boolean admits(long bootId) {
     return lock.mode() == Mode.OPEN || isImporting(bootId);
@@ -108,8 +108,8 @@ final class MigrationWrites {
   }
 
   /**
-   * Returns whether any entity has written or recovered. A recovered entity would keep its empty
-   * state after the import.
+   * Returns whether any entity has written or recovered. A recovery counts too, because an entity
+   * that has recovered before the import would keep its empty state afterwards.
    */
   private boolean wasUsed() {
     return counters.emptyOpens > 0

@@ -3,7 +3,9 @@ package io.pekkoraft.journal.machine;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.JournalPage;
 
-/** Collects the items of an answer, up to a number of items and of bytes. */
+/**
+ * Builds one page of a query's answer. A page has limits on its number of items and on its size.
+ */
 final class PageBuilder {
   /** A page is full once its items take at least this many bytes. */
   static final int BYTES = 256 << 10;
@@ -15,7 +17,7 @@ final class PageBuilder {
   private final int max;
   private int count;
 
-  /** Where the next page begins, and whether this one has reached the end. */
+  /** The position at which the next page begins, and whether this page is the last one. */
   long next;
 
   boolean atEnd = true;

@@ -31,12 +31,12 @@ final class StampScan {
   private final int maxKeys;
   private int visited;
 
-  /** The page covers the stamps up to this one. */
+  /** The stamp up to which the index has been scanned so far. */
   private long reached;
 
   /**
    * Creates the scan for one page. It visits at most {@code maxKeys} keys, even if few of them
-   * match, and also stops after about that many tombstones.
+   * match, and also stops after about that many tombstones (markers of deleted keys).
    */
   StampScan(StoreView store, long lastStamp, int maxKeys) {
     this.store = store;
@@ -60,9 +60,9 @@ final class StampScan {
           return page.atEnd;
         };
     if (reached < upTo && !scanTo(prefix, upTo, maxKeys, visitor)) {
-      // The scan hit the tombstone limit, but the store does not report at which key. To find out,
-      // scan a series of ranges that double in width. The first range has no tombstone limit, which
-      // guarantees progress.
+      // The scan hit the tombstone limit, but the store does not report at which key. To find out
+      // how far the page can advance, scan a series of stamp ranges that double in width. The first
+      // range has no tombstone limit, which guarantees progress.
       long start = reached;
       while (visited == 0 && page.atEnd && reached < upTo) {
         long width = Math.min(Math.max(maxKeys, reached - start), upTo - reached);

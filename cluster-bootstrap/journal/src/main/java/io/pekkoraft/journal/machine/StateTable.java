@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable states, with indexes of their latest changes by entity type and by tag. Only the
- * revision protects a state from conflicting writes. A process does not become a state's owner by
- * reading it, because that would lock out the state's writer. A deleted state leaves a tombstone,
- * so that its revision does not start again at 1 and queries see the deletion.
+ * revision protects a state from conflicting writes. Unlike the recovery of an event-sourced
+ * entity, reading a state does not make the process its only allowed writer, because any reader
+ * would then lock out the actual writer. A deleted state leaves a tombstone, so that its revision
+ * does not start again at 1 and queries see the deletion.
  */
 final class StateTable {
   /** A stored value begins with the boot id and the serial number of the request that wrote it. */
@@ -58,7 +59,8 @@ final class StateTable {
     } else if (put.revision() == 0) {
       return OperationResult.DONE;
     } else if (put.revision() > 1 && batch.epochCount() != 0) {
-      // The sender kept running through a restore that lost the earlier revisions.
+      // The sender has seen the epoch change, so the earlier revisions of this state were lost in a
+      // restore.
       return new OperationResult(OperationResult.Code.CONFLICT, 0);
     } else if (isFull) {
       return OperationResult.FULL;

@@ -23,7 +23,10 @@ final class UploadTable {
   /** The maximum number of uploads that one command checks for expiry. */
   private static final int SWEEP = 256;
 
-  /** Range deletions slow later reads down, so they are used only for large blobs. */
+  /**
+   * A blob with at most this many parts is deleted part by part. Only larger blobs use a range
+   * deletion, because it slows later reads down.
+   */
   private static final int SINGLE_DELETIONS = 16;
 
   /** The placeholder id of uploads from state machine version 1, which does not store the id. */
@@ -57,7 +60,10 @@ final class UploadTable {
     return value == null ? new Upload(0, 0, 0, NO_ID) : Upload.decode(value);
   }
 
-  /** Stores the next part of an upload. After the last one, the caller owns the blob. */
+  /**
+   * Stores the next part of an upload. After the last part, this table no longer tracks the blob,
+   * and the caller is responsible for deleting it.
+   */
   Upload add(byte[] key, String id, Upload upload, byte[] part, boolean isLast) {
     long blob = upload.parts == 0 ? ++counters.blobs : upload.blob;
     store.put(StoreKeys.part(blob, upload.parts), part);
@@ -84,8 +90,8 @@ final class UploadTable {
   }
 
   /**
-   * Removes the uploads that may belong to an id. A sender that is still running starts its upload
-   * again.
+   * Removes the unfinished uploads of a persistence id, and those whose id is unknown. A sender
+   * that is still running starts its upload again.
    */
   void removeAllOf(String id) {
     matching(store, owner -> owner.equals(id) || owner.equals(NO_ID)).forEach(this::remove);

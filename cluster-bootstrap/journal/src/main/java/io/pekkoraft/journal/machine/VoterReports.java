@@ -59,9 +59,10 @@ final class VoterReports {
     long[] times = latest.stream().mapToLong(Report::micros).sorted().toArray();
     long withRoom = latest.stream().filter(report -> !report.isDiskLow()).count();
     epoch = last.epoch();
-    // If only two voters have reported, use the earlier time, because the journal's clock can
-    // never go back. The exception is a group in which only two voters have a store. One of them
-    // can continue with a witness while the other's report grows stale, so use the later time.
+    // If only two voters have reported, use the earlier time, because the journal's clock can never
+    // go back after it has adopted a time that is too late. The exception is a group in which only
+    // two voters have a store. There, one voter can form a majority with a witness while the other
+    // voter is down and its report grows stale. So in such a group, use the later time.
     int median = times.length == 2 && last.voters() > 2 ? 0 : times.length / 2;
     latestMicros = times[median] + JournalLimits.LEAD_MICROS;
     latestForGapMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;
@@ -78,9 +79,9 @@ final class VoterReports {
 
   /**
    * Like {@link #timeOf}, but if only two voters have reported, the cap is based on the later of
-   * their times. The result determines the end of the {@code OffsetGap} that a restore leaves. A
-   * gap that ends too early would let readers skip new events, which is worse than a clock that is
-   * ahead.
+   * their times. The result determines the end of the {@code OffsetGap} that a restore leaves,
+   * which is the time range of the lost events. A gap that ends too early would let readers skip
+   * new events, which is worse than a clock that is ahead.
    */
   long timeForGap(JournalBatch batch) {
     return applyTo(batch) ? Math.min(batch.micros(), latestForGapMicros) : batch.micros();

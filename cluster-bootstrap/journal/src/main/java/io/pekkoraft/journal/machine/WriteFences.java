@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class WriteFences {
   private WriteFences() {}
 
-  /** Returns false if a later request of the same process has overtaken the {@code Open}. */
+  /**
+   * Returns whether an {@code Open} takes effect. It does not if it is a duplicate, or if a later
+   * request of the same process has overtaken it.
+   */
   static boolean takesOwnership(EntityHead head, long bootId, long count) {
     return head.owner != bootId || count > head.ownerCount;
   }
@@ -43,7 +46,7 @@ final class WriteFences {
       return new OperationResult(OperationResult.Code.CONFLICT, head.highest);
     }
     if (write.asOwner() && write.follows() > 0 && mayBeOutdated(head, batch)) {
-      return fenced(head); // a restored history can have the same owner and length as a lost one
+      return fenced(head); // after a restore, owner and sequence number can match by chance
     }
     return null;
   }
@@ -53,7 +56,8 @@ final class WriteFences {
   }
 
   /**
-   * An id without events may start at any sequence number, for example after a migrated snapshot.
+   * An id without events may start at any sequence number, for example if its entity has recovered
+   * from a snapshot that was migrated without events.
    */
   private static boolean mayBeginAnywhere(EntityHead head, JournalBatch batch) {
     return head.highest == 0 && !mayBeOutdated(head, batch);
@@ -61,8 +65,9 @@ final class WriteFences {
 
   /**
    * Returns whether the sender of a snapshot change was replaced by a newer instance of the entity.
-   * An {@code Open} from before an export is ignored: the events may now be in another journal, and
-   * then the id is never opened here again.
+   * An {@code Open} from before an export is ignored. After an export, the entity may keep its
+   * events in another journal and only its snapshots here. It then never sends an {@code Open} here
+   * again, so the old owner would block its snapshots forever.
    */
   static boolean isDeposed(EntityHead head, JournalBatch batch, long count, long generation) {
     return head.owner != 0

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares two sequences of any length and order. Each item's hash is added to one of a fixed
- * number of buckets. If a bucket differs, both sequences are read again to find the differing
- * items.
+ * Compares two sequences of items, which may have any length. The order of the items is ignored.
+ * Each item's hash is added to one of a fixed number of buckets. If a bucket's sum differs between
+ * the sequences, both sequences are read again to find the differing items.
  */
 final class Comparison {
   private static final int BUCKETS = 1 << 16;
@@ -32,7 +32,7 @@ final class Comparison {
 
   /**
    * Returns some of the differences, or none if the two sequences are equal. The source is read
-   * last.
+   * after the target, so that a late write to the source shows up as a difference.
    */
   List<String> differences(Items source, Items target) {
     long[] sums = new long[BUCKETS];

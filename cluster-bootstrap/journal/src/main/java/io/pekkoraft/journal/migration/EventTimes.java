@@ -27,7 +27,10 @@ final class EventTimes {
     this.query = plan.query() != null ? plan.query() : queryBesideJournal(plan);
   }
 
-  /** Guesses the read journal's id from the naming convention of the R2DBC plug-in. */
+  /**
+   * Guesses the read journal's plug-in id from the journal's plug-in id, following the naming
+   * convention of R2DBC.
+   */
   private static @Nullable String queryBesideJournal(MigrationPlan plan) {
     String id = plan.journal().replaceFirst("\\.journal$", ".query");
     Config all = plan.system().settings().config();

@@ -97,7 +97,7 @@ final class Export {
 
   /**
    * Checks that the target's rows come from an interrupted export. Items are always exported in the
-   * same order, so the rows must match the first items.
+   * same order, so the existing rows must match the first items of this export.
    */
   private void requireOnlyExportedRows(Part part) {
     long rows = part.other() instanceof JdbcStore jdbc ? jdbc.tables().rows() : 0;

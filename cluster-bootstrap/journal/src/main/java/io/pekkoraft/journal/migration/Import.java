@@ -67,7 +67,10 @@ final class Import {
     missing.forEach(id -> run.note("The source has nothing for the listed id '" + id + "'."));
   }
 
-  /** Waits for state machine version 2. Version 1 cannot record that offsets have changed. */
+  /**
+   * Waits until the partitions use state machine version 2. Version 1 cannot record that the import
+   * has given the items new offsets.
+   */
   private void awaitVersion2() {
     for (JournalClient partition : run.clients.all()) {
       var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);
@@ -110,8 +113,8 @@ final class Import {
       run.note(
           "Only the "
               + part.name()
-              + " of the ids that the journal lists were read. That list may omit ids without"
-              + " events.");
+              + " of the ids that the source journal lists were read. That list may omit ids"
+              + " without events.");
     }
   }
 

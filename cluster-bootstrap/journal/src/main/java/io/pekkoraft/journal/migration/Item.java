@@ -7,8 +7,8 @@ import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.StampedEvent;
 
 /**
- * A unit of migrated data. An item's stamp encodes its query offset, and is 0 if there is no offset
- * to preserve.
+ * A unit of migrated data. Events and durable states have a stamp, which is their position in the
+ * journal and encodes their query offset. The stamp is 0 if there is no offset to preserve.
  */
 sealed interface Item {
   /** Returns a readable name that identifies the item. */

@@ -75,7 +75,8 @@ final class JdbcBatch implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    // Some drivers would commit an event without its tags when the connection closes.
+    // Roll back explicitly. Some drivers commit when the connection closes, which could store an
+    // event without its tags.
     connection.rollback();
     for (PreparedStatement statement : statements.values()) {
       statement.close();
