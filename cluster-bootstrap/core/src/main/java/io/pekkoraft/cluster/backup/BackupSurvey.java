@@ -105,7 +105,7 @@ public final class BackupSurvey {
     return asked.stream().filter(process -> !answered.contains(process)).toList();
   }
 
-  /** Returns the processes whose version is too old to serve backups remotely. */
+  /** Returns the processes that run a release too old to send backups to another process. */
   public Set<String> older() {
     return older;
   }
@@ -131,7 +131,10 @@ public final class BackupSurvey {
     return nodes;
   }
 
-  /** Whether a restore, a recovery or a new formation has replaced all groups of a set. */
+  /**
+   * Whether a restore, a recovery or a new formation has replaced all groups since the given set of
+   * backups was written.
+   */
   boolean hasReplaced(BackupSet set) {
     Map<String, GroupIdentity> running = identities();
     return set.groups().keySet().stream().anyMatch(running::containsKey)
@@ -154,7 +157,10 @@ public final class BackupSurvey {
                         && running.getOrDefault(group.group(), group).equals(group));
   }
 
-  /** Returns a group's running members, except those that a restore or a recovery has replaced. */
+  /**
+   * Returns a group's running members, except those of an epoch that a restore or a recovery has
+   * replaced.
+   */
   public List<Holder> holders(String group) {
     List<Holder> all = holders.getOrDefault(group, List.of());
     return all.stream()
@@ -192,9 +198,9 @@ public final class BackupSurvey {
   }
 
   /**
-   * Returns a reason why the journal cannot be backed up now, if there is one. For each partition
-   * it uses the leader's answer or, without a leader, that of the member with the highest applied
-   * index.
+   * Returns a reason why the journal cannot be backed up now, if there is one. The reason comes
+   * from a partition's leader. If a partition has no leader, it comes from the member with the
+   * highest applied index.
    */
   Optional<String> obstacle() {
     return partitions.stream()

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public final class ChosenBackups {
   private final Map<String, StoredBackup> groups;
 
-  /** The sets that the backups were taken from. */
+  /** The backup sets ({@link BackupSet}) from which backups were selected. */
   private final List<SetChoice.Chosen> sets;
 
   private final boolean isSelection;
@@ -96,7 +96,7 @@ public final class ChosenBackups {
     return found;
   }
 
-  /** Returns the backups of a journal that has several partitions. */
+  /** Returns the backups of the journal's partitions, or none if it has only one partition. */
   private List<StoredBackup> partitions() {
     return groups.values().stream()
         .filter(ChosenBackups::mayBePartition)
@@ -160,8 +160,9 @@ public final class ChosenBackups {
 
   /**
    * Whether a backup may belong to a journal with several partitions. Only the manifest of a {@link
-   * BackupSet} says so for certain. A backup outside a set is assumed to be a partition if it is
-   * named like one and its content is a list of files.
+   * BackupSet} says so for certain. A backup outside a set is assumed to hold a partition if its
+   * group is named like a partition, and its state is stored as a list of files, as the journal's
+   * state is.
    */
   private static boolean mayBePartition(StoredBackup backup) {
     String name = backup.group().group();

@@ -44,8 +44,8 @@ public final class FetchedBackups implements Extension {
       };
 
   /**
-   * The time of the last set or, if there is none yet, the time at which this node began to wait
-   * for one.
+   * The time of the last fetched set. If no set has been fetched yet, it is the time at which this
+   * node began to wait for one.
    */
   private record Mark(boolean isFetched, Instant time) {}
 
@@ -62,8 +62,9 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Returns the configured interval at which sets are fetched. The interval is not derived from
-   * past backups, because a backup job that has never succeeded must raise an alert too.
+   * Returns the configured interval at which sets are expected to be fetched. The interval is not
+   * derived from past backups, because monitoring must also raise an alert if the backup job has
+   * never succeeded.
    *
    * @throws OperatorException if the setting is wrong
    */

@@ -96,11 +96,12 @@ final class FileChoice {
   }
 
   /**
-   * Returns the backups of the group's latest incarnation. A restore, a recovery or a new formation
-   * starts a new incarnation. The latest one must have replaced all the others, and none of their
-   * backups may be newer than any of its backups.
+   * Returns the backups from the group's latest epoch. A restore, a recovery or a new formation
+   * starts a new epoch, here also called an incarnation. An epoch is the latest if it has replaced
+   * all other epochs, and all their backups were written no later than its oldest backup. Throws if
+   * there is no such epoch.
    *
-   * @param ofName all backups with one group name, highest log position first
+   * @param ofName all backups that have the same group name, highest log position first
    */
   private static List<StoredBackup> ofLatestIncarnation(
       Path directory, List<StoredBackup> ofName, Consumer<String> unusable) {

@@ -21,8 +21,9 @@ import org.apache.pekko.Done;
  * for each partition, this index equals the last index in the backup. In that case, all backups
  * held exactly the committed entries at the moment between the rounds.
  *
- * <p>Under load this check would always fail, so the leaders pause ("hold") their writes meanwhile.
- * Consistency does not depend on the holds, on clocks, or on any process staying alive.
+ * <p>Under load this check would always fail, so the leaders pause ("hold") their writes during
+ * both rounds. Consistency does not depend on the holds, on clocks, or on any process staying
+ * alive.
  */
 final class JournalCut {
   private final BackupRun run;
@@ -42,7 +43,7 @@ final class JournalCut {
     this.attempt = run.nextAttempt();
   }
 
-  /** Makes one attempt, and returns the backups by the name of their partition. */
+  /** Makes one attempt at a cut. Returns the backups that were begun, keyed by partition name. */
   CompletionStage<Map<String, Begun>> make() {
     return Steps.forAll(leaders, this::hold)
         .thenCompose(held -> Steps.forAll(leaders, this::begin))
@@ -81,8 +82,9 @@ final class JournalCut {
   }
 
   /**
-   * Resumes the writes, and waits until the snapshots that this attempt has begun are written. The
-   * next attempt could not start earlier, because a member writes only one snapshot at a time.
+   * Resumes the writes after a failed attempt. Each backup that the attempt has begun makes a
+   * member write a snapshot, and a member writes only one snapshot at a time. So this method also
+   * waits for those snapshots, which would otherwise block the next attempt.
    */
   private CompletionStage<Done> giveUp() {
     leaders.forEach(leader -> run.ask(Step.RELEASE, leader, attempt));

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 public final class SetChoice {
   /**
    * Two sets that begin within this time of each other may be numbered out of order, for example
-   * when the schedule moves to another process. That is tolerated, because each set still has all
-   * writes from before its own start.
+   * when the schedule moves to another process. That is tolerated, because each set still contains
+   * all writes that were confirmed before it began.
    */
   private static final Duration OVERLAP = Duration.ofMinutes(1);
 
@@ -33,10 +33,11 @@ public final class SetChoice {
 
   /**
    * Returns the directory itself if it is a set, and otherwise the newest complete and intact set
-   * in it. The result is empty if the directory contains no finished set.
+   * in it. A set is complete if it has all partitions of the journal, and finished once its
+   * manifest is written. The result is empty if the directory contains no finished set.
    *
    * @param groups the groups whose backups are needed; empty for all groups
-   * @param passedOver receives the reason for each newer set that is skipped
+   * @param passedOver receives the reason whenever a set is skipped
    * @throws OperatorException if no set is usable, or if the choice is ambiguous
    */
   public static Optional<Chosen> in(Path directory, Set<String> groups, Consumer<String> passedOver)

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the scheduled backup sets of an application that uses the journal. Only one process writes
- * them: among the partitions that have a leader, the first one is taken, and its leader's process
- * writes the sets. The time of the last set is read from the backup directory. The schedule checks
- * periodically whether a set is due. Each check also asks the processes for their groups, to verify
- * that the last set belongs to the running journal.
+ * them: the process that leads the journal's first partition. If that partition has no leader, the
+ * next partition that has one decides. The time of the last set is read from the backup directory.
+ * The schedule checks periodically whether a set is due. Each check also asks the processes for
+ * their groups, to verify that the last set belongs to the running journal.
  */
 final class SetSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -98,7 +98,8 @@ final class SetSchedule {
               .whenComplete(
                   (done, failure) -> {
                     if (failure != null) {
-                      age.due(SETS, BackupDriver.now(system)); // lets the age alert fire
+                      age.due(
+                          SETS, BackupDriver.now(system)); // enables the alert for overdue backups
                       LOG.debug("the backup schedule could not ask its own process", failure);
                     }
                     endAttempt();
@@ -185,7 +186,7 @@ final class SetSchedule {
     if (driver == null || !driver.process().equals(self)) {
       return rest();
     }
-    age.due(SETS, BackupDriver.now(system)); // before the directory is read, because it may hang
+    age.due(SETS, BackupDriver.now(system)); // Done before reading the directory, which may hang.
     beginAttempt(driver);
     return Steps.blocking(mayBlock, () -> writeIfDue(survey, driver)).thenCompose(work -> work);
   }
@@ -207,8 +208,9 @@ final class SetSchedule {
     long now = TimeAndChance.of(system).monotonicNanos();
     long since = Objects.requireNonNullElse(failingSinceNanos, now);
     failingSinceNanos = since;
-    // An incomplete set is better than none, but a partition may lack a leader only for the moment
-    // of an election. So such a set is accepted only after half an interval of failures.
+    // A set is incomplete if a partition has no leader. An incomplete set is better than none, but
+    // an election may soon provide a leader. So an incomplete set is accepted only after attempts
+    // have failed for half of the backup interval.
     boolean acceptsIncomplete =
         sets.stream().noneMatch(this::isRecent)
             && survey.partitions().stream()

@@ -85,7 +85,8 @@ final class Steps {
   }
 
   /**
-   * Describes a failure. File errors include their type, because their message may be only a path.
+   * Describes a failure. For a file error, the text includes the exception's type, because the
+   * exception's message may be only a path.
    */
   static String text(Throwable failure) {
     Throwable cause = cause(failure);

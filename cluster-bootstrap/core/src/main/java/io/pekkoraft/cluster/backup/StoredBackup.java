@@ -20,13 +20,14 @@ public record StoredBackup(Path file, BackupHeader header) {
   /** The file name extension of backups. */
   public static final String SUFFIX = ".backup";
 
-  /** The format of the timestamp in the name of a backup or a set. */
+  /** The format of the timestamp in the name of a backup file or of a {@link BackupSet}. */
   static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   /**
-   * Orders the backups from one epoch of a group by their last entry, highest first. The time only
-   * breaks ties, since clocks can be wrong and a member can be behind.
+   * Orders backups by the log position of their last entry, highest first. This order is meaningful
+   * only within one epoch of a group. The time of a backup only breaks ties, because clocks can be
+   * wrong, and a later backup may come from a member that was lagging.
    */
   private static final Comparator<StoredBackup> FULLEST_FIRST =
       Comparator.comparing((StoredBackup one) -> one.header.last())

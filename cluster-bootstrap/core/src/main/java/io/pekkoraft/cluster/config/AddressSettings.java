@@ -5,8 +5,9 @@ import java.time.Duration;
 /**
  * The settings for finding the addresses of members.
  *
- * @param askInterval the interval between requests to processes that have not identified themselves
- * @param clusterRole the role that a Cluster node must have to be asked; empty for all nodes
+ * @param askInterval how often a process is asked for its node id, until it answers
+ * @param clusterRole only Cluster nodes with this role are asked for their node id; empty to ask
+ *     all nodes
  */
 public record AddressSettings(
     From from, Duration askInterval, Discovery discovery, String clusterRole) {
@@ -17,7 +18,7 @@ public record AddressSettings(
     CONFIGURATION,
     /** Addresses are looked up with Pekko Discovery. */
     DISCOVERY,
-    /** The nodes of Pekko Cluster are asked. */
+    /** The addresses are those of the nodes in the Pekko Cluster. */
     CLUSTER
   }
 

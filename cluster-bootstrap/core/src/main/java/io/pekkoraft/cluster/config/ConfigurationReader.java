@@ -64,8 +64,9 @@ public final class ConfigurationReader {
     private static final ClassLoader LOADER = ConfigurationReader.class.getClassLoader();
 
     /**
-     * The keys that a configuration may set. They include those of the test configuration, which
-     * sets one of the journal's keys even if the journal's jar is missing.
+     * The keys that a configuration may set. The keys of {@code pekko-raft-test.conf} are included,
+     * because that file sets a key of the journal, which would be unknown if the journal's jar were
+     * missing.
      */
     static final Config KNOWN_KEYS =
         ConfigFactory.defaultReference(LOADER)
@@ -109,8 +110,9 @@ public final class ConfigurationReader {
   }
 
   /**
-   * Caps the retry interval at the election timeout, because a founder that has lost its disk must
-   * learn within that time that its group already exists.
+   * Returns the interval at which formation requests are repeated. It is at most the election
+   * timeout, because a founder that has lost its disk must learn within that time that its group
+   * already exists.
    */
   private Duration askAgainAfter() {
     Duration wanted = config.getDuration("pekko-raft.formation.ask-again-after");
@@ -119,9 +121,9 @@ public final class ConfigurationReader {
   }
 
   /**
-   * Returns the error for a process that has a data directory but is not listed. It is probably a
-   * member with a misspelled id. If it ran as a client, it would report that it is ready, and
-   * nobody would notice that its groups lack a voter.
+   * Returns the error for a process that has a data directory but is not in the member list. Such a
+   * process is probably a member with a misspelled id. If it ran as a client, it would report that
+   * it is ready, and nobody would notice that its groups lack a voter.
    */
   private static OperatorException notListed(String id, List<ListedMember> members) {
     return OperatorException.configuration(
@@ -322,8 +324,8 @@ public final class ConfigurationReader {
       port(entry, "http-port");
     }
     boolean witness = entry.hasPath("witness") && entry.getBoolean("witness");
-    // Unless the addresses come from the configuration, any host and port are ignored. Founders
-    // compare their lists, and an unused address must not make the lists differ.
+    // The entry's host and port are ignored unless the addresses come from the configuration.
+    // Founders compare their member lists, and an unused address must not make the lists differ.
     return from == From.CONFIGURATION
         ? new ListedMember(id, host(entry), port(entry, "port"), witness)
         : new ListedMember(id, "", 0, witness);

@@ -7,7 +7,10 @@ import io.pekkoraft.cluster.address.DiscoveryCandidates;
 import io.pekkoraft.cluster.config.AddressSettings.From;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Creates the configured source of candidate addresses: Pekko Cluster or Pekko Discovery. */
+/**
+ * Creates the configured source of addresses at which members may run: Pekko Cluster or Pekko
+ * Discovery.
+ */
 public final class ContactPoints {
   private ContactPoints() {}
 
@@ -22,7 +25,8 @@ public final class ContactPoints {
       String provider = system.settings().config().getString("pekko.actor.provider");
       if (!provider.equals("cluster")) {
         throw OperatorException.configuration(
-            "pekko-raft.addresses.from = cluster needs pekko.actor.provider = cluster, which is '"
+            "pekko-raft.addresses.from = cluster needs pekko.actor.provider = cluster, but the"
+                + " provider is '"
                 + provider
                 + "'.");
       }

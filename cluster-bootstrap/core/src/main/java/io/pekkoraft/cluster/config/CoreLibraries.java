@@ -32,8 +32,8 @@ public final class CoreLibraries {
           null);
 
   /**
-   * One class from each Netty module that this library uses, and from each module that calls
-   * Netty's native code.
+   * One class from each Netty module that pekko-raft uses, and from each module that calls Netty's
+   * native code.
    */
   private static final List<Map.Entry<String, String>> NETTY_MODULES =
       List.of(
@@ -66,8 +66,8 @@ public final class CoreLibraries {
   }
 
   /**
-   * Warns if Netty's modules have different versions, because they call each other's internals.
-   * Many combinations work, so this is not an error.
+   * Warns if Netty's modules have different versions, because the modules call each other's
+   * internals. Many combinations of versions work, so a mixture is not an error.
    */
   private static void warnOfMixedNetty(ClassLoader loader) {
     Map<String, String> versions = new TreeMap<>();

@@ -58,7 +58,10 @@ public final class Development {
     }
   }
 
-  /** Forms a one-node Cluster. Seed nodes cannot do that, because the port is chosen at startup. */
+  /**
+   * Forms a one-node Cluster. This node cannot be configured as its own seed node, because its port
+   * is only chosen at startup.
+   */
   public static void formCluster(ActorSystem<?> system) {
     if (system.classicSystem().settings().HasCluster()) {
       Cluster cluster = Cluster.get(system);

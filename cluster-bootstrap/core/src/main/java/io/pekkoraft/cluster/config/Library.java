@@ -9,12 +9,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks that a library on the class path is new enough. The check looks for a required class or
  * method, because a shaded jar has no version information. It initializes no class. It logs only
- * through the API of SLF4J 1.7, because SLF4J itself may be too old. A library that is missing
- * altogether passes the check.
+ * with methods that SLF4J 1.7 already has, because SLF4J may be the outdated library. A library
+ * that is missing altogether passes the check.
  *
  * @param name the library's name in build files
  * @param lowestVersion the first version that has the needed class or method
- * @param anyClass a class that all versions have
+ * @param anyClass a class that all versions of the library have
  * @param neededMethod the name of a public, parameterless method that the needed class must have,
  *     or null
  */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     nothing
  * @param members the nodes on which groups are formed
  * @param askAgainAfter the interval at which unanswered formation requests are resent
- * @param coordinationGroup the name of the group behind singletons and leases
+ * @param coordinationGroup the name of the group that records who holds singletons and leases
  * @param coordinationAtOnce true if that group starts with the extension, rather than on first use
  * @param readmitsItself true if a member that has lost its data automatically rejoins as a new
  *     member

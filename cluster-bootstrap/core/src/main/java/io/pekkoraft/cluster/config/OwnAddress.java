@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Artery address of this process. The addresses of the listed members are built with the same
- * system name.
+ * The Artery address of this process. The addresses of the members in {@code
+ * pekko-raft.node.members} are built from this one, because all members have the same actor system
+ * name.
  *
  * @param text the address, as {@code pekko://system@host:port}
  */
@@ -104,8 +105,8 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Checks this process's address against the member list. If addresses are configured, this check
-   * is the earliest point at which two processes with the same id are detected.
+   * Checks this process's address against the member list. If the list has addresses, this check
+   * stops a process that was given another member's id, before it joins any group.
    *
    * @throws OperatorException if the id and the address of this process do not match the list
    */

@@ -23,7 +23,7 @@ public final class PluginReport {
   private static final String OUR_QUERY = "pekko-raft.journal.query";
   private static final String CLASS = ".class";
 
-  /** Pekko defines read journals in these sections for every application. */
+  /** Pekko itself defines read journals in these sections, so they do not cause a warning. */
   private static final List<String> BUILT_IN =
       List.of("pekko.persistence.query.", "pekko.persistence.testkit.");
 
@@ -115,8 +115,8 @@ public final class PluginReport {
   }
 
   /**
-   * Compares plugins by class, because an application may have copied one of our sections to
-   * another plugin id.
+   * Compares plugins by class and not by id, because an application may have copied the
+   * configuration of one of our plugins to another plugin id.
    */
   private static boolean hasSameClass(Config config, String plugin, String ours) {
     return value(config, plugin + CLASS).equals(value(config, ours + CLASS));

@@ -12,7 +12,7 @@ public final class RemotingRequirements {
   /**
    * Checks the settings at startup, before this process takes part in forming any group.
    *
-   * @throws OperatorException naming the key
+   * @throws OperatorException if a setting is unsuitable; the message names its key
    */
   public static void check(ActorSystem<?> system, NodeConfiguration configuration) {
     if (configuration.self() != null) {

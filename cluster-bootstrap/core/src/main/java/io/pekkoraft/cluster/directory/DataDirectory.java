@@ -37,8 +37,8 @@ public final class DataDirectory implements AutoCloseable {
   public static final String IDENTITY = "IDENTITY";
 
   /**
-   * Prefix of a group's directory. Without it, a group name could clash with another file, or be
-   * "..".
+   * Prefix of the name of a group's directory. Without it, the directory's name could clash with
+   * that of another file, or be "..".
    */
   public static final String GROUP = "group-";
 
@@ -49,7 +49,8 @@ public final class DataDirectory implements AutoCloseable {
   static final String SET_ASIDE = "set-aside-";
 
   /**
-   * Limits the set-aside directories of a group, so that repeated data loss cannot fill the disk.
+   * Limits the number of set-aside directories for each group, so that repeated data loss cannot
+   * fill the disk.
    */
   private static final int MOST_SET_ASIDE = 3;
 
@@ -74,8 +75,8 @@ public final class DataDirectory implements AutoCloseable {
   private final Map<String, DeletionFile> deletions;
 
   /**
-   * The callbacks of {@link #beforeReplacing}, by group name. Each callback closes the files that
-   * are still open after the group's member has stopped.
+   * The callbacks that were registered with {@link #beforeReplacing}, by group name. Each callback
+   * closes the files that are still open after the group's member has stopped.
    */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
@@ -321,7 +322,7 @@ public final class DataDirectory implements AutoCloseable {
     releases.put(group, release);
   }
 
-  /** Whether a file or directory in a data directory belongs to this group alone. */
+  /** Whether a file or directory in a data directory belongs to the given group alone. */
   public static boolean isOfGroup(String file, String group) {
     return file.equals(GROUP + group)
         || file.matches(Pattern.quote(SET_ASIDE + group) + "-[0-9a-f]{16}")
@@ -350,9 +351,9 @@ public final class DataDirectory implements AutoCloseable {
   // --- deleting a group
 
   /**
-   * Marks a stopped group as deleted, in one durable step. From now on, its name refers to a new
-   * member without data. The caller then calls {@link #removeDeletedFiles} and {@link #logsErased}.
-   * Blocks.
+   * Marks a stopped group as deleted, in one durable step. From now on, starting a group of that
+   * name creates a new member without data. The caller then calls {@link #removeDeletedFiles} and
+   * {@link #logsErased}. Blocks.
    *
    * @throws OperatorException if too many names were deleted, or if the name differs only in case
    *     from that of another group
@@ -377,7 +378,8 @@ public final class DataDirectory implements AutoCloseable {
       members.add(Long.parseUnsignedLong(kept.substring(kept.lastIndexOf('-') + 1), 16));
     }
     DeletionFile deletion = new DeletionFile(anotherIncarnation(), true, List.copyOf(members));
-    // Update memory first: a failed write may still reach the disk, so the deletion must go on.
+    // Record the deletion in memory first. A write that reports a failure may still have reached
+    // the disk, so the group must count as deleted in that case too.
     deletions.put(name, deletion);
     deletion.write(files, name);
   }

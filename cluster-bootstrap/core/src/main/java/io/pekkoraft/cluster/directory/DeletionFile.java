@@ -41,7 +41,7 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
    */
   private static final String SUFFIX = ".txt";
 
-  /** Stands for a damaged file. All that such a file tells is that the group was once deleted. */
+  /** Represents a damaged file, which shows only that the group was once deleted. */
   private static final DeletionFile DAMAGED = new DeletionFile(0, false, List.of());
 
   /** Reads all deletion files, by group name. Blocks. */
@@ -75,14 +75,14 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
 
   /**
    * Whether a log with this group's name certainly belongs to a deleted member. Such a log can be
-   * left over from an unfinished deletion, or be part of a damaged write-ahead log that was set
-   * aside.
+   * left over from an unfinished deletion, or be part of a damaged write-ahead log whose files were
+   * kept.
    *
    * @param present incarnation of the group's present member in this directory
    */
   public boolean covers(String persistenceId, long present) {
     if (filesLeft) {
-      return true; // no successor has run
+      return true; // no new member of this group has run since the deletion
     }
     if (!equals(DAMAGED) && present == successor) {
       return !persistenceId.endsWith(JournalSettings.suffix(successor));

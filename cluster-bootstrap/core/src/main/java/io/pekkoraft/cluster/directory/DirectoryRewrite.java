@@ -26,7 +26,8 @@ public final class DirectoryRewrite {
   private static final String KEPT = ".kept-";
 
   /**
-   * A marker file that exists until writing is complete, because a partial log would look valid.
+   * A marker file that exists in the new directory until it is completely written. Without the
+   * marker, a partly written log would look valid.
    */
   private static final String MARK = "UNFINISHED";
 
@@ -83,8 +84,8 @@ public final class DirectoryRewrite {
 
   /**
    * @param directory the target directory, which need not exist
-   * @throws OperatorException if its disk lacks the space for the groups' states and one log
-   *     segment
+   * @throws OperatorException if the directory's disk lacks the space for the groups' states and
+   *     one log segment
    */
   public static void requireRoom(Path directory, long stateBytes) throws IOException {
     long bytes = stateBytes + OfflineLog.SEGMENT_SIZE;

@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
  * query the file system, and may block.
  *
  * <p>The disk is low when its free space falls below {@code free-space-reserve} plus a margin. The
- * margin is 10% of the volume or the space needed to purge deleted data from the replicated
- * journal, whichever is larger. The setting {@code free-space-margin} caps it. To avoid flapping,
- * the resulting margin is increased by 25% while the disk is low.
+ * margin is the larger of two amounts: 10% of the volume, and the extra space that the replicated
+ * journal needs to purge deleted data. The setting {@code free-space-margin} caps the margin. To
+ * avoid flapping, the resulting margin is increased by 25% while the disk is low.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
@@ -23,7 +23,7 @@ public final class DiskSpace {
   private static final String MARGIN = "pekko-raft.persistence.journal.free-space-margin";
   private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** The maximum amount of data that a purge copies at once. */
+  /** A purge copies the data that it keeps into new files, at most this many bytes at once. */
   private static final long PURGE_BYTES = 1L << 30;
 
   /**

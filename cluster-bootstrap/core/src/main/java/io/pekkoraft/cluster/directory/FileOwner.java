@@ -28,8 +28,8 @@ final class FileOwner {
     PosixFileAttributeView view =
         Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     PosixFileAttributes present = view.readAttributes();
-    // Change a directory's owner after that of its content, so that the new owner cannot swap files
-    // in it while they are being visited.
+    // Change the owner of a directory's content first, and the owner of the directory last.
+    // Otherwise the new owner could swap files in the directory while this method visits them.
     if (present.isDirectory()) {
       try (DirectoryStream<Path> children =
           Files.newDirectoryStream(file, child -> !child.endsWith(LocalDirectory.LOST_AND_FOUND))) {
@@ -43,8 +43,9 @@ final class FileOwner {
         view.setOwner(wanted.owner());
         view.setGroup(wanted.group());
       } catch (FileSystemException notRoot) {
-        // Only root may change a file's owner. Any other user can write here only through the
-        // volume's group permissions, which the node's user shares, so the owner need not change.
+        // Only root may change a file's owner. If this process is not root, it can write here only
+        // through the volume's group permissions. The node's user has the same permissions, so the
+        // owner need not change.
       }
     }
   }

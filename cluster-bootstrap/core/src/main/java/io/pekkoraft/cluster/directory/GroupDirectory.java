@@ -93,7 +93,10 @@ public final class GroupDirectory {
     return history.first();
   }
 
-  /** Whether a group of this name was deleted here. Its persistence ids must not be reused. */
+  /**
+   * Whether a group of this name was deleted here. If so, the new member must not reuse the
+   * persistence ids of the deleted one.
+   */
   public boolean followsDeleted() {
     return history.followsDeleted();
   }
@@ -109,8 +112,8 @@ public final class GroupDirectory {
   }
 
   /**
-   * Whether the member's log was ever initialized, so that an empty log means data loss. The
-   * evidence is a marker file or a snapshot, because a lost log looks like a new one.
+   * Whether the member's log was ever initialized, so that an empty log means data loss. A lost log
+   * looks like a new one, so the answer is based on whether a marker file or a snapshot exists.
    */
   public boolean wasStarted() {
     return started;

@@ -7,10 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The marker file GROWN-NAME, which records that a group has gained other voters. It is used only
- * by a node whose settings list no other member. If the log of such a node is damaged, the marker
- * tells the node that it can rejoin. Without the marker, the node assumes that it had the only copy
- * of the data, and waits for an operator.
+ * The marker file GROWN-NAME, which records that the group NAME has gained voters besides this
+ * node. It is used only by a node whose settings list no other member. If the log of such a node is
+ * damaged, the marker tells the node that it can rejoin the group and get the data from the other
+ * voters. Without the marker, the node assumes that it had the only copy of the data, and waits for
+ * an operator.
  */
 public final class GrowthMark {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthMark.class);

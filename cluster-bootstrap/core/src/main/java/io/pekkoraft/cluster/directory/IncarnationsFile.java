@@ -11,8 +11,8 @@ import java.util.TreeMap;
 
 /**
  * The INCARNATIONS file of a data directory. A member normally has the incarnation of its data
- * directory, but one that follows a replaced or deleted member gets a new incarnation. This file
- * stores those new incarnations, by group name.
+ * directory, but a member that succeeds a replaced or deleted member gets a new incarnation. This
+ * file stores those new incarnations, by group name.
  *
  * <pre>
  * pekko-raft incarnations, format 1

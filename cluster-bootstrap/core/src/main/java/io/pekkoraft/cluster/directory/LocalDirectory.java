@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prepares a data directory on the local file system: creates it if necessary, and keeps other
  * users out of it. The directory is rejected if it, or one of its main entries, is a symbolic link.
- * A directory without a node's data must be empty.
+ * It is also rejected if it is not empty but holds no node's data.
  */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";
@@ -122,8 +122,8 @@ public final class LocalDirectory {
   }
 
   /**
-   * Whether the directory is mounted read-only. The error text is checked too, because for a bind
-   * mount Java reports the flags of the whole file system.
+   * Whether the directory is mounted read-only. The error text is checked too, because Java does
+   * not notice a read-only bind mount: it reports the flags of the underlying file system.
    */
   private static boolean isReadOnly(Path directory, FileSystemException refused)
       throws IOException {

@@ -194,9 +194,9 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
     }
 
     /**
-     * Checks the owner of a directory without a valid IDENTITY file. The owner is read from the
-     * write-ahead log or, if the log is unavailable, from the readable parts of the damaged
-     * IDENTITY file.
+     * Checks that the directory belongs to this node, when it has no valid IDENTITY file. The owner
+     * is read from the write-ahead log or, if the log is unavailable, from the readable parts of
+     * the damaged IDENTITY file.
      */
     private void requireOwnRemains() throws IOException {
       List<LogOwner> owners = ownersOfLog();

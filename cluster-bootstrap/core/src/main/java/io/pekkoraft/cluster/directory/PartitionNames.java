@@ -25,9 +25,9 @@ public record PartitionNames(String whole, int count) {
 
   /**
    * Returns the partitions that are missing from the given groups, although another partition of
-   * the same state is present. Partitions are numbered from 0, so {@code NAME-4-of-4} cannot be
-   * one. If such a group is present, the other groups named {@code NAME-i-of-4} are not treated as
-   * partitions either.
+   * the same state is present. Ordinary groups may have similar names. Partitions are numbered from
+   * 0, so a group named {@code NAME-4-of-4} is an ordinary group. If it is present, the other
+   * groups named {@code NAME-i-of-4} are assumed to be ordinary groups too.
    */
   public static List<String> missingSiblings(Collection<String> groups) {
     return groups.stream()
@@ -39,7 +39,7 @@ public record PartitionNames(String whole, int count) {
         .toList();
   }
 
-  /** Returns the name of the group that holds the placement table of a state's partitions. */
+  /** Returns the name of the group that records which nodes store each partition of a state. */
   public static String placementGroupOf(String whole) {
     return whole + "-placement";
   }

@@ -5,9 +5,10 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * The marker files of a data directory that a restore or a recovery has written. The file RESTORED
- * stays until this node has reached the other nodes. The file REFUSED is added if those nodes still
- * run the groups that the restored or recovered ones would replace. All methods block.
+ * The marker files that show that a data directory comes from a restore or a recovery. At its
+ * start, this node asks the other nodes whether they still run the old groups, which the groups in
+ * this directory would replace. The file RESTORED stays until this node has reached the other
+ * nodes. The file REFUSED is added if they still run the old groups. All methods block.
  */
 public final class RestoreMark {
   public static final String NAME = "RESTORED";

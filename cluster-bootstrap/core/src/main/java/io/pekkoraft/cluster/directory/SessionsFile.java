@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each line has the address and the boot id of a session's process. Only one process at a time
  * can use both this directory and a given address. So when a session begins, all earlier sessions
- * with the same address have ended, and their leases can be released before they expire. A session
- * with another address may still be running on a copy of the directory.
+ * with the same address have ended. Their leases can then be released at once, instead of being
+ * left to expire. A session with another address may still be running on a copy of the directory.
  */
 public final class SessionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  * content comes from the subdirectory {@link #NEW}, and the old content is moved to another
  * subdirectory.
  *
- * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the names of
- * the existing subdirectories show which step is next. A node or tool that opens the directory
- * finishes an interrupted exchange first, so it never sees a mix of old and new files. All methods
- * block.
+ * <p>The exchange is committed when the subdirectory {@link #LEAVING} is created. Each later step
+ * is a rename, and the names of the existing subdirectories show which step is next. A node or tool
+ * that opens the directory finishes an interrupted exchange first, so it never sees a mix of old
+ * and new files. All methods block.
  */
 public final class VolumeSwap {
   static final String NEW = "anew";
@@ -49,7 +49,7 @@ public final class VolumeSwap {
    */
   static void exchange(Path directory) throws IOException {
     DirectoryStorage.createDirectory(directory.resolve(LEAVING));
-    FileOwner.copy(directory, directory.resolve(LEAVING)); // lets the node resume the exchange
+    FileOwner.copy(directory, directory.resolve(LEAVING)); // so the node's user may write there
     finish(directory);
   }
 
@@ -68,8 +68,8 @@ public final class VolumeSwap {
   }
 
   /**
-   * Finishes the exchange. The exchange is already committed, so an error message must say that it
-   * has begun and will be completed.
+   * Finishes the exchange, which is already committed. If a step fails, the error therefore tells
+   * the operator that the next start will complete the exchange.
    */
   private static void finish(Path directory) throws IOException {
     try {

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The coordinator, which is the listed node with the smallest id, proposes the group once all
  * listed nodes have reported the same member list. Each node durably accepts ("promises") at most
- * one proposal. The group exists when all its members have promised. So overlapping lists can never
- * form two groups, despite restarts and lost, duplicated or delayed messages. The promises of a
- * majority would not suffice, because a node with a wiped disk could then help to form a second
- * group.
+ * one proposal. The group exists when all its members have promised. So nodes with different but
+ * overlapping member lists can never form two groups, despite restarts and lost, duplicated or
+ * delayed messages. The promises of a majority would not suffice, because a node with a wiped disk
+ * could then help to form a second group.
  *
- * <p>A process that a founder does not know may report that the group already exists. The founder
- * believes this only if the reported group has, or once had, a member at the founder's address.
- * Otherwise the process may belong to another cluster with the same cluster name and group name.
+ * <p>A founder may hear from an unknown process that the group already exists. The founder believes
+ * this only if the reported group has, or once had, a member at the founder's address. Otherwise
+ * the process may belong to another cluster with the same cluster name and group name.
  */
 @InternalApi
 public final class BootstrapDecider {
@@ -124,8 +124,8 @@ public final class BootstrapDecider {
   /**
    * Handles a node that has promised to form one group, while a different group of that name
    * already exists. This can happen to a founder that has lost its disk and has not heard of the
-   * existing group yet. It has cast no vote since the loss, so it can rejoin like any member that
-   * has lost its data.
+   * existing group yet. Such a founder has cast no vote since the loss, so it can rejoin like any
+   * member that has lost its data.
    */
   private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
     String promised =
@@ -279,7 +279,7 @@ public final class BootstrapDecider {
 
   /**
    * Returns the reason why this node cannot form a group with the given node, or null if it can.
-   * Applies only before this node has promised.
+   * Applies only while this node has not promised a proposal.
    */
   private @Nullable String obstacle(NodeId id, @Nullable Statement statement) {
     if (statement == null) {

@@ -25,7 +25,8 @@ public sealed interface Decision {
   /**
    * Record that this node joins an existing group.
    *
-   * @param as the way in which it joins; see {@link Joins}
+   * @param as whether the node joins as a new member, as a permanent learner or as a returning
+   *     voter; see {@link Joins}
    */
   record Join(Proposal proposal, Step as) implements Decision {}
 

@@ -44,7 +44,7 @@ public final class Formation {
   enum Internal implements Command {
     /** The next round of requests is due. */
     ASK,
-    /** The wait for answers about an existing group has ended. */
+    /** The other nodes have had time to answer whether the group already exists. */
     ANSWERS_DUE,
     /** {@link StartRule} has to be evaluated again. */
     DECIDE,
@@ -56,13 +56,13 @@ public final class Formation {
     WOKEN
   }
 
-  /** The node must not take part, for a reason outside the formation rules. */
+  /** The node must not form or join the group, for a reason that was found outside this actor. */
   record TakeNoPart(String reason) implements Command {}
 
   /** The latest configuration in the member's own log. */
   record MembersChanged(Configuration members) implements Command {}
 
-  /** This configuration is committed. */
+  /** The given configuration has been committed in the member's log. */
   record Committed(Configuration members) implements Command {}
 
   /** A reply has arrived from an address other than its sender's known address. */
@@ -70,7 +70,10 @@ public final class Formation {
 
   record LeaderChanged(@Nullable NodeId leader, long term) implements Command {}
 
-  /** A message has arrived from a member of another group, which this group may have replaced. */
+  /**
+   * A message has arrived from a member of another group with the same name. This group may have
+   * replaced that group in a recovery or a restore.
+   */
   record OtherGroupSeen(NodeId member, GroupIdentity group) implements Command {}
 
   /** An answer to send to a node that wants to join. */
@@ -91,13 +94,15 @@ public final class Formation {
    * @param book the addresses of the other nodes
    * @param drawnIncarnation a random number that becomes the group's incarnation if this node
    *     proposes the group
-   * @param facts the facts that are known before the stored events are replayed
-   * @param journalPlugin the configuration path of the plugin that also stores the member's log
+   * @param facts the inputs of {@link StartRule} that are known before the actor's stored events
+   *     are replayed
+   * @param journalPlugin the configuration path of the plugin that stores the actor's events and
+   *     the member's log
    * @param askAgainAfter the interval between two rounds of requests
    * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
    *     of this name has used the journal
-   * @param hasNamedFounders true if the application has named the founders. The address book may
-   *     then lack some of them
+   * @param hasNamedFounders true if the application has named the founders in its code. The address
+   *     book may then lack some of them
    * @param takesTurns true if the group's start and its requests must wait in a queue with those of
    *     the process's other groups
    * @param autopilot decides whether a joining node becomes a voter
@@ -180,8 +185,8 @@ public final class Formation {
   }
 
   /**
-   * Permits the founders to form the group. This member ignores the call unless {@code founders}
-   * contains its id and current incarnation.
+   * Permits the founders to form the group. The call is ignored unless {@code founders} contains
+   * this member's id and current incarnation.
    */
   public void permit(Configuration founders) {
     tell(new Permission(founders));
@@ -209,7 +214,7 @@ public final class Formation {
 
   /**
    * Reports a new leader, or the loss of the leader. The leader may have joined while this member
-   * was cut off, in which case its address has to be found.
+   * was cut off. In that case the actor has to find the leader's address.
    *
    * @param leader null if no leader is known
    */
@@ -218,8 +223,9 @@ public final class Formation {
   }
 
   /**
-   * Reports that the member is asleep, because its idle group has stopped its heartbeats. The
-   * members in {@code absent} can start or stop without waking it.
+   * Reports that the member is asleep, because its idle group has stopped its heartbeats. {@code
+   * absent} lists the members that were unreachable at that time. They can start or stop without
+   * waking this member.
    */
   public void fellAsleep(List<NodeId> absent) {
     sleep.fellAsleep(absent);

@@ -44,10 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each {@link FormationEvent} of a member before any other node hears of it. {@link
- * StartProcedure} and {@link JoinProgress} produce the events, while {@link MemberDiscovery} and
- * {@link GroupConflicts} do the work that stores no event. The actor lives as long as the member,
- * because other nodes may still be forming or joining the group.
+ * The actor that forms or joins a member's group. It stores each {@link FormationEvent} before any
+ * other node hears of it. {@link StartProcedure} and {@link JoinProgress} produce the events, while
+ * {@link MemberDiscovery} and {@link GroupConflicts} handle the tasks that produce no events. The
+ * actor lives as long as the member, because other nodes may still be forming or joining the group.
  */
 @InternalApi
 public final class FormationActor
@@ -93,7 +93,7 @@ public final class FormationActor
 
   /**
    * @param mayRun tests whether the local member of the given group may start now. If not, the
-   *     actor is told later to decide again
+   *     actor later receives {@code DECIDE}, and repeats the test
    */
   static Behavior<Command> create(
       Settings settings,
@@ -186,20 +186,20 @@ public final class FormationActor
         .build();
   }
 
-  /** A handler whose event, if any, is stored and announced. */
+  /** Wraps a handler so that its event, if any, is stored and announced to the other founders. */
   private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> announcing(
       BiFunction<FormationState, C, Optional<FormationEvent>> handler) {
     return handler.andThen(this::persistAndAnnounce);
   }
 
-  /** A handler whose event, if any, is only stored. */
+  /** Wraps a handler so that its event, if any, is stored but not announced. */
   private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> persisting(
       BiFunction<FormationState, C, Optional<FormationEvent>> handler) {
     return handler.andThen(
         event -> event.isPresent() ? Effect().persist(event.get()) : Effect().none());
   }
 
-  /** A handler that stores nothing. */
+  /** Wraps a handler that produces no event. */
   private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> withoutEvent(
       BiConsumer<FormationState, C> handler) {
     return (state, command) -> {
@@ -224,8 +224,8 @@ public final class FormationActor
 
   /**
    * Watches for damage to the stored events. No more events are written once the group is formed,
-   * so the damage would otherwise go unnoticed until the next restart. The group would then lose a
-   * voter without warning.
+   * so the damage would otherwise go unnoticed until the next restart. This member could then not
+   * start, and the group would lose a voter without warning.
    */
   private void watchJournal() {
     ActorRef<Command> self = context.getSelf();

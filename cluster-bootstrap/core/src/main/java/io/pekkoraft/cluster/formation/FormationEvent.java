@@ -8,8 +8,8 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface FormationEvent {
 
   /**
-   * The node has promised to form this group and never another. The founder with the smallest id
-   * promises first, and thereby proposes the group to the others.
+   * The node has promised to form the proposed group, and no other group of that name. The founder
+   * with the smallest id promises first, and thereby proposes the group to the others.
    */
   record Promised(Proposal proposal) implements FormationEvent {}
 

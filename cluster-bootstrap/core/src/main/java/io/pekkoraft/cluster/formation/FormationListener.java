@@ -37,13 +37,13 @@ public interface FormationListener {
   /**
    * Called once, when the group is known to exist and the member can start.
    *
-   * @param mayFound true if the node's log may still be empty. If false, an empty log means data
-   *     loss
+   * @param mayFound true if the member has not initialized its log yet, so that an empty log is
+   *     normal. If false, an empty log means data loss
    */
   void formed(Proposal proposal, boolean mayFound);
 
   /**
-   * Called if this node cannot take part. No further calls follow.
+   * Called if this node cannot take part in the group. No further calls follow.
    *
    * @param reason a message that tells the operator what is wrong and what to do
    */
@@ -72,7 +72,7 @@ public interface FormationListener {
   void memberOfOther(
       NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess);
 
-  /** Called at most once, if the member starts before its admission is final. */
+  /** Called at most once, if the member starts while it is still asking to join the group. */
   void isJoining();
 
   /**

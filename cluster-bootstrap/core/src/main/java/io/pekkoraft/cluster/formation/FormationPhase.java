@@ -8,9 +8,15 @@ final class FormationPhase {
   private enum Phase {
     /** The {@link FormationListener} has not been told yet whether the member can start. */
     DECIDING,
-    /** The listener has been told. The actor goes on answering other nodes. */
+    /**
+     * The listener has been told whether the member can start. The actor goes on answering other
+     * nodes.
+     */
     DECIDED,
-    /** The member can never take part under its identity, so the actor stops sending requests. */
+    /**
+     * The member can never take part in the group with its current identity, so the actor stops
+     * sending requests.
+     */
     REFUSED,
     /** The group was replaced by a recovered one, so the actor also stops answering requests. */
     LEFT_BEHIND

@@ -22,8 +22,8 @@ final class FormationSender {
   private boolean hasAsked;
 
   /**
-   * The processes that have been asked about the group, and are connected to this one but not in
-   * the address book.
+   * The strangers that have been asked about the group. A stranger is a process that is connected
+   * to this process, but is not in the address book.
    */
   private Set<String> askedStrangers = Set.of();
 
@@ -46,9 +46,9 @@ final class FormationSender {
   }
 
   /**
-   * Whether the {@link Pacer} allows a round of requests now. If not, it notifies the actor later.
-   * The first round is always allowed, because the group has already waited for a pacer before its
-   * start.
+   * Whether this group may send a round of requests now. A {@link Pacer} makes the groups of a
+   * process take turns. If this group has to wait, the pacer notifies the actor later. The first
+   * round is always allowed, because the group has already waited for its turn to start.
    *
    * @param enters true if this node is forming or joining the group
    */
@@ -94,8 +94,8 @@ final class FormationSender {
   }
 
   /**
-   * Asks for the group's members. A node requests admission only once it has found the group and
-   * decided that it may join.
+   * Asks the other nodes who the group's members are. The request also asks for admission, but only
+   * once this node has found the group and decided that it may join.
    */
   void askForMembers(FormationState state) {
     askForMembers(state, settings.book().addresses().values());
@@ -105,9 +105,10 @@ final class FormationSender {
   }
 
   /**
-   * Asks the connected processes that are not in the address book. The members of an existing group
-   * connect to this process even if its settings do not list them. But a connected process could
-   * also belong to another cluster, so this request never asks for admission.
+   * Asks the connected processes that are not in the address book. They may be members of an
+   * existing group, which connect to this process even if this process's settings do not list them.
+   * But a connected process could also belong to another cluster, so this request never asks for
+   * admission.
    */
   private void askStrangers() {
     askedStrangers = strangers();
@@ -155,8 +156,8 @@ final class FormationSender {
 
   /**
    * Returns the address from which a message must come to be accepted. That is normally the
-   * sender's entry in the address book. For an unknown node it is the address that the message
-   * states, so that the node can be told why it is not a member.
+   * sender's entry in the address book. For an unknown node it is the sender address in the message
+   * itself, so that this node can reply why the sender is not a member.
    */
   static @Nullable String speaker(FormationMessage message, Settings settings) {
     if (message instanceof MembersRequest request) {

@@ -30,7 +30,10 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
     JOINED(5),
     /** Like {@link #JOINS}, but the node remains a learner. */
     LEARNS(6),
-    /** Like {@link #JOINS}, but the node was a voter before, and never becomes a standby. */
+    /**
+     * Like {@link #JOINS}, but the node was a voter before it lost its data. It becomes a voter
+     * again, instead of remaining a standby.
+     */
     RETURNS(7);
 
     private final byte code;

@@ -19,11 +19,11 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parent of the {@link FormationActor}. It runs at the path to which other nodes send, and
- * forwards messages to its child. When the node rejoins as a new member, it starts a new child with
- * another persistence id. It reports a child that stops unexpectedly, for example after a failed
- * write. A {@link Pacer} may delay the first child, so that the groups of a process do not all
- * start at once.
+ * The parent of the {@link FormationActor}. Other nodes send their formation messages to this
+ * actor, which forwards them to its child. When the node rejoins as a new member, this actor starts
+ * a new child with another persistence id. It tells the listener if a child stops unexpectedly, for
+ * example after a failed write. A {@link Pacer} may delay the first child, so that the groups of a
+ * process do not all start at once.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
@@ -51,9 +51,10 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    // A node that founded the group alone forms a second group if it loses its disk. A member that
-    // joined later must then contact it urgently. Only the stored events show whether the group has
-    // such a founder, so they are read without waiting for the pacer.
+    // If a node founded the group alone and then loses its disk, it forms a second group, unless a
+    // member that joined later contacts it in time. Such a member must therefore not wait for the
+    // pacer. Only the stored events show whether the group had a sole founder, so the child starts
+    // at once to read them.
     boolean mayHaveJoined = settings.facts().has(Fact.JOINS) && settings.facts().has(Fact.HAS_RUN);
     if (settings.takesTurns() && mayHaveJoined) {
       start(settings, group -> group.hasSoleFounder() || turn.take());

@@ -31,8 +31,9 @@ public final class FormerMembers {
   }
 
   /**
-   * Records the members of a committed configuration. An uncommitted admission may be truncated
-   * from the log, and would then look like a removal.
+   * Records the members of a committed configuration. Uncommitted configurations must not be
+   * recorded: their entries may be truncated from the log, and the new member would then appear to
+   * have been removed.
    */
   public void committed(Configuration members) {
     members.members().forEach(one -> admitted.add(new Directory(one.id(), one.incarnation())));

@@ -37,8 +37,8 @@ final class GroupConflicts {
   }
 
   /**
-   * Whether the sender's group has replaced this node's group after a lost majority. The first time
-   * that this is detected, the listener is told.
+   * Whether the sender's group has replaced this node's group, in a recovery or a restore. The
+   * first time that this is detected, the listener is told.
    */
   boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
     Proposal own = state.proposal();
@@ -86,8 +86,8 @@ final class GroupConflicts {
 
   /**
    * Whether a reply from an unknown process is about this node's group. Another cluster may use the
-   * same names and ids, so the sender's group must have, or have had, a member at this process's
-   * address.
+   * same names and ids. So the reply counts only if {@link #claimsLoneNode} holds, or if the
+   * sender's group has, or was founded with, a member at this process's address.
    */
   boolean claimsThisProcess(MembersReply reply) {
     return claimsLoneNode(reply)

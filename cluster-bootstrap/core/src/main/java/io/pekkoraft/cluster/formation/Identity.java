@@ -9,7 +9,7 @@ import io.pekkoraft.log.NodeId;
  * @param cluster the name of the cluster
  * @param group the name of the group within the cluster
  * @param node the id of the node
- * @param incarnation the identity of the node's data directory
+ * @param incarnation the random id of the node's data directory
  */
 @StableApi
 public record Identity(String cluster, String group, NodeId node, long incarnation) {

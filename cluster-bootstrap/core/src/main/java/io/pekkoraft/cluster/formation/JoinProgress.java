@@ -58,13 +58,15 @@ final class JoinProgress {
     if (votes || (isThere && learns)) {
       listener.isMember();
     }
-    // The promotion is final, because the joint configuration before this one is committed.
+    // The member's promotion to voter is final even if this configuration is not committed yet,
+    // because the joint configuration before it is committed.
     return votes && state.step().isJoining() ? Optional.of(new Joined()) : Optional.empty();
   }
 
   /**
-   * A learner or a standby has joined once its admission is committed. If it went on asking to
-   * join, it would be admitted again after a removal.
+   * Returns {@link Joined} once the admission of a learner or a standby is committed. That event
+   * ends the member's requests to join. If the requests went on, the group would admit the member
+   * again after removing it.
    */
   Optional<FormationEvent> onCommitted(FormationState state, Committed now) {
     Identity self = settings.identity();
