@@ -14,8 +14,9 @@ import org.apache.pekko.actor.Extension;
  */
 final class HeldLeases implements Extension {
   /**
-   * The polling interval. It is well below the grace period between an expiry and the next grant,
-   * so that the holder usually learns of the loss before another owner gets the lease.
+   * The polling interval. After a lease expires, the leader waits for a grace period before it
+   * grants the lease again. The interval is much shorter than that period, so that the holder
+   * usually learns of the loss before another owner gets the lease.
    */
   private static final Duration INTERVAL = Duration.ofMillis(25);
 

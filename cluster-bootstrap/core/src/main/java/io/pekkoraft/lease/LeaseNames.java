@@ -15,7 +15,10 @@ final class LeaseNames {
   private static final String PREFIX = "lease/";
   private static final char ESCAPE = '%';
 
-  /** Marks the start of a digest. This character is escaped in lease names. */
+  /**
+   * Precedes the hash that replaces the end of a name that is too long. If a lease name contains
+   * this character, the character is escaped.
+   */
   private static final char DIGEST = '~';
 
   private static final int DIGEST_CHARACTERS = 64;

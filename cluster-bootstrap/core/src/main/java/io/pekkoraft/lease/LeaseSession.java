@@ -24,8 +24,8 @@ final class LeaseSession {
    * avoid a deadlock: the Cluster creates the resolver's lease during its own start, and the
    * PekkoRaft extension may wait for the Cluster.
    *
-   * @throws io.pekkoraft.cluster.OperatorException if the system is not configured for a group; the
-   *     message names the key
+   * @throws io.pekkoraft.cluster.OperatorException if the actor system lacks a valid configuration
+   *     for the coordination group; the message names the setting
    */
   static CompletionStage<Session> of(ExtendedActorSystem system) {
     NodeConfiguration unused = NodeConfiguration.of(system.settings().config());

@@ -145,13 +145,14 @@ public final class RaftLease extends Lease {
    * Tries to acquire the lease.
    *
    * @param leaseLost called at most once, with the cause, if the lease ends other than by {@link
-   *     #release}. If the lease is already held, this callback replaces the previous one. The
-   *     callback is called only after the returned stage has completed with true. The call is also
-   *     delayed until that stage's own callbacks have finished, but by at most a tenth of the time
+   *     #release}. If the lease is already held, this callback replaces the previous one. {@code
+   *     leaseLost} is called only after the returned stage has completed with true and the stage's
+   *     own callbacks have finished. The wait for those callbacks is limited to a tenth of the time
    *     to live
-   * @return a stage with true if the lease is held, even if it was held before, or with false if it
-   *     is certainly not held. The stage fails with a {@link LeaseTimeoutException} if the result
-   *     is unknown; a lease that is granted later is then released automatically
+   * @return a stage with true if this owner now holds the lease (or already held it), and with
+   *     false if this owner certainly does not hold it. The stage fails with a {@link
+   *     LeaseTimeoutException} if the result is unknown; a lease that is granted later is then
+   *     released automatically
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLost) {
@@ -292,8 +293,8 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Handles a refusal. A holder with the same owner name is an earlier run of this process. Its
-   * lease will expire, so the request is retried.
+   * Handles a refusal. If the lease's current holder has the same owner name as this object, that
+   * holder is an earlier run of this process. Its lease will expire, so the request is retried.
    */
   private CompletionStage<?> refused(Acquisition acquisition, String owner) {
     long pause = Math.min(TimeUnit.MILLISECONDS.toNanos(200), timeoutNanos / 10);
@@ -432,7 +433,7 @@ public final class RaftLease extends Lease {
         Adapter.toTyped(system), new CompletableFuture<>(), pause, Done::done);
   }
 
-  /** One call of acquire, and the resulting grant. */
+  /** One call of {@code acquire}, and the resulting grant. */
   private final class Acquisition {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private final GrantAnswer<Boolean> answer =

@@ -19,8 +19,9 @@ import scala.concurrent.duration.Duration;
 
 /**
  * Wraps the queue that an actor would otherwise use, and hands out its messages only while the
- * actor is allowed to run. To the actor, a pause looks like a slow thread: Pekko discards the
- * messages of cancelled timers and death watches only after it has taken them from this queue.
+ * actor is allowed to run. To the actor, a pause looks like a slow thread. It gets no stale
+ * messages from timers or death watches that it has cancelled, because Pekko filters those out
+ * after it has taken them from this queue.
  *
  * <p>The class implements the marker interfaces of all of Pekko's queue types, so it seems to meet
  * every mailbox requirement. The code that creates it has to check the actor's requirement against

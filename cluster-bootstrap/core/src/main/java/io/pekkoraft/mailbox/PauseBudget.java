@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
  */
 public final class PauseBudget {
-  /** The limit in a simulation, which counts messages instead of bytes to stay deterministic. */
+  /**
+   * The number of messages that may arrive during a pause in a simulation. A simulation counts
+   * messages instead of bytes to stay deterministic.
+   */
   private static final int SIMULATED_MESSAGES = 100_000;
 
   /** Heap statistics. */
@@ -83,7 +86,7 @@ public final class PauseBudget {
     return used - leastUsedBytes > (measured.maxBytes() - leastUsedBytes) / 2;
   }
 
-  /** Stays true until {@link #reset}. */
+  /** Returns true if the pause has to end. The result stays true until {@link #reset} is called. */
   public boolean isSpent() {
     return isSpent;
   }

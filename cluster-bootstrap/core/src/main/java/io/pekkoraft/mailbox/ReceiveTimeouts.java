@@ -29,8 +29,8 @@ final class ReceiveTimeouts {
   private volatile @Nullable Envelope due;
 
   /**
-   * Whether the actor is known to use a receive timeout. If not, no timeout message is skipped,
-   * because the application may have sent it.
+   * Whether the actor is known to use a receive timeout. If not, every {@code ReceiveTimeout} is
+   * delivered, because the application itself may have sent that message.
    */
   private boolean isInUse;
 
@@ -38,7 +38,10 @@ final class ReceiveTimeouts {
     this.owner = owner;
   }
 
-  /** Called on any thread, also for a message that a classic actor unstashes. */
+  /**
+   * Called on any thread when a message is added to the queue. That includes a message that a
+   * classic actor unstashes.
+   */
   void onArrival(Envelope envelope) {
     if (isTimeout(envelope)) {
       due = envelope;

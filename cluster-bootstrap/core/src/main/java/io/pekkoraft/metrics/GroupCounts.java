@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** A fixed set of gauges that count the groups of a process. */
+/**
+ * The gauges that count the groups of a process. The number of gauges does not grow with the number
+ * of groups.
+ */
 final class GroupCounts {
 
   private record Seen(GroupsSummary.Condition condition, boolean leads, boolean asleep) {}

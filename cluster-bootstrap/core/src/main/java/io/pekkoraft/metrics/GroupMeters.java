@@ -139,7 +139,7 @@ final class GroupMeters implements NodeObserver {
     gauge(
         "well", "0 while the member's status reports a problem", s -> s.reason().isEmpty() ? 1 : 0);
     gauge("asleep", "1 while the member of an idle group sleeps", s -> asleep ? 1 : 0);
-    gauge("term", "Its term", RaftStatus::term);
+    gauge("term", "The member's term", RaftStatus::term);
     gauge("index.committed", "The last entry known to be committed", RaftStatus::commitIndex);
     gauge("index.applied", "The last entry applied", RaftStatus::appliedIndex);
     gauge("index.durable", "The last entry on its disk", RaftStatus::durableIndex);

@@ -111,7 +111,7 @@ public final class RemoteAdmin implements Extension {
    * Starts answering requests about the given groups.
    *
    * @param present this process's groups, by name
-   * @param ofSystem the names of the groups that are not the application's
+   * @param ofSystem the names of the system groups, which the library starts for its own use
    */
   public void answerFor(
       Supplier<? extends Map<String, ? extends RaftGroup>> present, List<String> ofSystem) {
@@ -129,7 +129,7 @@ public final class RemoteAdmin implements Extension {
     source = backups;
   }
 
-  /** Starts answering requests for the condition of this node. */
+  /** Starts answering requests that ask whether this node is ready and its entities can work. */
   public void answerCondition(Supplier<CompletionStage<RemoteAnswer.Condition>> check) {
     condition = check;
   }
@@ -153,7 +153,7 @@ public final class RemoteAdmin implements Extension {
       return;
     }
     if (sent.version() != AdminCodec.VERSION) {
-      answer(sent.process(), sent.number(), new Bytes(new byte[0])); // reports our version
+      answer(sent.process(), sent.number(), new Bytes(new byte[0])); // tells the sender our version
       return;
     }
     try {
@@ -244,7 +244,8 @@ public final class RemoteAdmin implements Extension {
    */
   public CompletionStage<RemoteAnswer> ask(
       String process, RemoteQuestion question, Duration timeout) {
-    // Start at a random id: answers for an earlier process at this address may still arrive.
+    // Request numbers start at a random value, because answers for an earlier process at this
+    // address may still arrive.
     lastNumber.compareAndSet(UNSOLICITED, TimeAndChance.of(system).newBootId());
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
@@ -271,8 +272,8 @@ public final class RemoteAdmin implements Extension {
   }
 
   /**
-   * Returns a stage with the first address that another process sends to this one with {@link
-   * #present}.
+   * Returns a stage with the full address of the first process that introduces itself to this one
+   * by calling {@link #present}.
    */
   public CompletionStage<String> presented() {
     return presented;

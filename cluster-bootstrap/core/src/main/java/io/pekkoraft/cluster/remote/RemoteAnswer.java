@@ -37,10 +37,10 @@ public sealed interface RemoteAnswer {
   /**
    * The groups that can be backed up from the process.
    *
-   * @param partitions all journal partitions, including those on other processes. Their backups
-   *     must all show the same point in time
+   * @param partitions all journal partitions, including those on other processes. The backups of
+   *     these partitions must all show the same point in time
    * @param processes the addresses of the other processes that the answering process knows
-   * @param idle the groups in its data directory whose members do not run
+   * @param idle the groups in the answering process's data directory whose members are not running
    */
   record Inventory(
       NodeId node,
@@ -79,8 +79,9 @@ public sealed interface RemoteAnswer {
    * @param cluster the value of {@code pekko-raft.node.cluster}
    * @param id the node's id; empty for a client
    * @param unready why the node is not ready; empty if it is
-   * @param obstacle why some of its entities cannot work; empty if no such problem is known. It can
-   *     be empty even if the node is not ready, because entities can use the members on other nodes
+   * @param obstacle why some of its entities cannot work; empty if no such problem is known. This
+   *     text can be empty even if the node is not ready, because entities can use the members on
+   *     other nodes
    */
   record Condition(String cluster, String id, String unready, String obstacle, List<Peer> peers)
       implements RemoteAnswer {}
@@ -127,7 +128,8 @@ public sealed interface RemoteAnswer {
    * @param groups the requested groups that now exist. If the request named no group, these are the
    *     groups that could be formed
    * @param obstacles the reasons why the remaining groups were not formed, or cannot be formed
-   * @param backups descriptions of any earlier backups of the groups that could be formed
+   * @param backups for the groups that could be formed, descriptions of any backups from their
+   *     earlier epochs
    */
   record Init(
       List<String> founders, List<String> groups, List<String> obstacles, List<String> backups)

@@ -20,8 +20,9 @@ public sealed interface RemoteQuestion {
   record Inventory() implements RemoteQuestion {}
 
   /**
-   * Asks whether the process can work. Releases up to 0.4.0 treat this request as {@link Groups},
-   * and so does a process that has neither a Pekko Cluster nor the journal.
+   * Asks whether the process is ready, and whether its entities can work. Releases up to 0.4.0
+   * treat this request as {@link Groups}, and so does a process that has neither a Pekko Cluster
+   * nor the journal.
    */
   record Condition() implements RemoteQuestion {}
 
@@ -38,7 +39,10 @@ public sealed interface RemoteQuestion {
       implements RemoteQuestion {
     /** The names are part of the wire format. */
     public enum Step {
-      /** Briefly pause ("hold") new commands on the leader, and answer with its last index. */
+      /**
+       * Briefly pause ("hold") new commands on the leader, and answer with the last index of the
+       * leader's log.
+       */
       HOLD,
       /**
        * Begin a backup that includes the entry at index {@code position}, and answer with the
@@ -56,13 +60,14 @@ public sealed interface RemoteQuestion {
       READ,
       /** The group's backup is no longer needed. */
       CLOSE,
-      /** Keep the run's backups open. */
+      /** The run is still active, so keep its backups available for reading. */
       KEEP,
       /** The run is over. */
       END,
       /**
        * Answer with 1 if the group was deleted in the process, and otherwise with 0. If {@code
-       * position} is not 0, only a deletion within that many seconds counts.
+       * position} is not 0, a deletion counts only if it happened at most {@code position} seconds
+       * ago.
        */
       DELETED,
       /**
@@ -80,7 +85,8 @@ public sealed interface RemoteQuestion {
   record Why(String group) implements RemoteQuestion {}
 
   /**
-   * Asks whether the process's members could form these groups. It can also permit them to do so.
+   * Asks whether the process's members could form these groups. The request can also permit those
+   * members to form the groups.
    *
    * @param groups the group names; empty for every group that runs on all processes
    * @param permitted the founders that may now form a group, by group name

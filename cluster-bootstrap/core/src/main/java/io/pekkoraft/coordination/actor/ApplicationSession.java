@@ -32,8 +32,8 @@ public final class ApplicationSession implements Session {
   }
 
   /**
-   * Returns the underlying session, which the library uses for its own callbacks. They never block,
-   * and must not be queued behind the application's callbacks.
+   * Returns the underlying session, which the library uses for its own callbacks. Those callbacks
+   * never block, and must not be queued behind the application's callbacks.
    */
   public static Session direct(Session session) {
     return session instanceof ApplicationSession wrapped ? wrapped.direct : session;
@@ -122,8 +122,9 @@ public final class ApplicationSession implements Session {
     }
 
     /**
-     * Runs a callback of the offer, and releases the offered name if the callback throws. This
-     * process would otherwise hold the name without using it.
+     * Runs a callback of an offer to run a singleton. If the callback throws, this method withdraws
+     * the offer and releases the singleton's name. This process would otherwise hold the name
+     * without running the singleton.
      */
     private void callOrGiveBack(long token, Runnable callback) {
       call(

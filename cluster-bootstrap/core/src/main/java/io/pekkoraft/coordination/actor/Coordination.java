@@ -22,9 +22,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of the coordination. Every process gets a {@link Session}, which asks
- * for singletons and leases. A process with a member of the coordination group also gets a
- * coordinator, which grants singletons and leases while that member leads.
+ * Starts the actors through which this process uses and serves the coordination group. Every
+ * process gets a {@link Session}, which asks for singletons and leases. A process with a member of
+ * the coordination group also gets a coordinator, which grants singletons and leases while that
+ * member leads.
  */
 public final class Coordination {
   /** The prefix of singleton names in the coordination table. */
@@ -54,8 +55,8 @@ public final class Coordination {
    *     pekko://system@host:port}, and must be thread-safe. The session asks these members for the
    *     addresses of members that join later
    * @param hosted this process's member, or null in a client
-   * @param begin receives the session id before the session starts, and returns the boot ids of the
-   *     earlier processes at this address that are known to have ended
+   * @param begin a function that is called with the session id before the session starts. It
+   *     returns the boot ids of the earlier processes at this address that are known to have ended
    * @return the session, which lives as long as the actor system
    * @throws IllegalStateException if the remoting settings would lose messages
    */
@@ -104,8 +105,9 @@ public final class Coordination {
   }
 
   /**
-   * Returns the application's version. Pekko's default version becomes the empty string, so that it
-   * matches older releases of pekko-raft, which send no version.
+   * Returns the application's version. If the application has kept Pekko's default version, the
+   * result is the empty string. The process then has the same version as processes on older
+   * releases of pekko-raft, which send none.
    */
   private static String appVersion(ActorSystem<?> system) {
     String version = system.settings().config().getString("pekko.cluster.app-version");

@@ -39,8 +39,9 @@ public final class CoordinationSerializer extends FrameSerializer {
   private static final byte REPLY = 2;
 
   /**
-   * The limit on list sizes. A session can have the maximum number of names twice, as offered and
-   * as acquired names. Each name can have two grants: one that is held and one that was released.
+   * The limit on list sizes. A session can offer to run up to {@code MAX_SESSION_NAMES} named
+   * singletons, and acquire as many named leases. Each name can have two grants: one that is held
+   * and one that was released.
    */
   private static final int MAX_GRANTS = 4 * MAX_SESSION_NAMES;
 

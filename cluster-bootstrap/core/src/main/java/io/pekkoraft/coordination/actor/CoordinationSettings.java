@@ -8,7 +8,8 @@ import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 
 /**
- * The settings of sessions and coordinators. {@code reference.conf} explains each key.
+ * The settings of the sessions that ask for singletons and leases, and of the coordinators that
+ * grant them. {@code reference.conf} explains each key.
  *
  * @param group the name of the coordination group
  * @param pingInterval the time between a session's pings, {@code pekko-raft.heartbeat-interval}
@@ -37,7 +38,7 @@ public record CoordinationSettings(
           GRACE,
           "must be from 0 to below pekko-raft.election-timeout, which is "
               + protocol.electionTimeout().toMillis()
-              + " ms: it is added to every takeover. It is "
+              + " ms, because every takeover of a singleton waits this long. It is "
               + grace.toMillis()
               + " ms");
     }

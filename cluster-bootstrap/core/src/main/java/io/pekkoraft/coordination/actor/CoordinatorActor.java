@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs {@link Grants} beside a member of the coordination group. While that member leads, this
  * actor answers the {@link Ping}s of sessions, and proposes commands that record which session
- * holds which name. Every member has such an actor, at the same path.
+ * holds which singleton or lease. Every member has such an actor, at the same path.
  */
 final class CoordinatorActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorActor.class);

@@ -12,8 +12,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Makes sure that the caller gets the result of a lease request before it is told that the lease is
  * lost. In the opposite order, the caller would believe that it still holds the lease. The loss is
- * therefore reported only after the result's callbacks have returned. A callback may do long work
- * under the lease, so the wait for the callbacks is limited to a tenth of the time to live.
+ * therefore reported only after the result's callbacks have returned. A callback may work for a
+ * long time while it holds the lease, so the wait for the callbacks is limited to a tenth of the
+ * lease's time to live.
  */
 public final class GrantAnswer<T> {
   private static final int PATIENCE_DIVISOR = 10;

@@ -35,10 +35,10 @@ import scala.concurrent.ExecutionContext;
  * and their journal. If no majority will stay up, the member first gives the other processes with
  * singletons a few seconds to begin their shutdown.
  *
- * <p>The barrier is this actor. It exists only during a shutdown, so a member detects another
- * process's shutdown by looking up that process's barrier. Singletons never wait for a barrier, so
- * barriers cannot deadlock. Passing the barrier does not allow another process to start a
- * singleton. That is allowed only when the singleton has stopped here.
+ * <p>This actor is called the barrier. It exists only during a shutdown, so a member detects
+ * another process's shutdown by looking up that process's barrier. Singletons never wait for a
+ * barrier, so barriers cannot deadlock. Even if the barrier stops waiting early, another process
+ * may start a singleton only when that singleton has stopped here.
  */
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
@@ -58,8 +58,8 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The longest expected delay between the stop signals of two processes, when Kubernetes or Docker
-   * Compose stops all of them.
+   * When Kubernetes or Docker Compose stops all processes, they are expected to get their stop
+   * signals within this time of each other.
    */
   private static final Duration LONGEST_SKEW = Duration.ofSeconds(3);
 
@@ -149,14 +149,15 @@ final class HandOverBarrier extends AbstractActorWithTimers {
       try {
         barrier = barrier == null ? system.systemActorOf(props, name) : barrier;
       } catch (IllegalStateException terminating) {
-        // Pekko Cluster also runs the shutdown when the system is already stopping its actors.
+        // Pekko Cluster runs the coordinated shutdown even if the system is already stopping its
+        // actors, and no actor can be started then.
         LOG.debug("No singleton is left to wait for.", terminating);
       }
       return CompletableFuture.completedFuture(Done.done());
     }
 
     CompletionStage<Done> await(String phase) {
-      CompletionStage<Done> started = start(); // A shutdown can skip its first phases.
+      CompletionStage<Done> started = start(); // The phase that starts it may be skipped.
       ActorRef actor = barrier;
       if (actor == null) {
         return started;

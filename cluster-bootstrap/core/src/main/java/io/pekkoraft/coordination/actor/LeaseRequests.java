@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the pending requests to acquire or release a lease, each with its deadline. The lock of the
- * {@link LocalSession} guards them. The methods do not run callbacks, but add them to a list, which
- * the caller runs outside that lock.
+ * {@link LocalSession} guards them. The methods do not run callbacks, but add them to a list. The
+ * caller runs those callbacks outside the lock.
  */
 final class LeaseRequests {
   private record Waiter(
@@ -129,7 +129,7 @@ final class LeaseRequests {
     }
   }
 
-  /** Completes the requests that are confirmed or have timed out. */
+  /** Completes the releases that the leader has confirmed, and all requests that have timed out. */
   void settle(long nowNanos, String reason, List<Runnable> notifications) {
     for (Iterator<Map.Entry<String, Asking>> all = asking.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<String, Asking> entry = all.next();

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Session} of a running actor system. A lock guards its state. {@link SessionActor}
- * sends the session's pings to the leader, and passes it the leader's answers (pongs) and timer
- * ticks. That actor also runs the session's callbacks, outside the lock.
+ * sends the session's pings to the leader. It passes timer ticks and the leader's answers (pongs)
+ * to the session. That actor also runs the session's callbacks, outside the lock.
  */
 final class LocalSession implements Session {
   static final String ENDED = "the actor system is ending";
@@ -107,14 +107,14 @@ final class LocalSession implements Session {
         + (answered ? " ms" : " ms since it started");
   }
 
-  /** Returns the time since a leader last answered, or since the start if none has. */
+  /** Returns the time since a leader last answered, or since the session started if none has. */
   long quietNanos() {
     return clock.getAsLong() - (answered ? answeredNanos : startedNanos);
   }
 
   // --- assigned names
 
-  /** Returns the names that are assigned to this process and not yet released. */
+  /** Returns the names of the singletons that are assigned to this process and not yet released. */
   synchronized List<String> assigned() {
     return holding.assigned().stream().map(Grant::name).toList();
   }

@@ -4,9 +4,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The coordination group as this process's member knows it. It is used to ignore a {@link
- * CoordinatorActor} that is left over from before a restore or recovery. Such a coordinator could
- * grant a singleton or lease that another process already holds.
+ * The coordination group as this process's member knows it. The process uses this record to
+ * recognize and ignore a {@link CoordinatorActor} that is left over from before a restore or
+ * recovery. Such a coordinator could grant a singleton or lease that another process already holds.
  *
  * @param epoch supplies the epoch of the local member, or 0 while it is unknown
  * @param isMemberAt tests whether the local member's log lists a member at an address

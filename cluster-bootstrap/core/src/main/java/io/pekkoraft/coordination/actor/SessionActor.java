@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link LocalSession}, at the same path in every process. At every interval it
+ * The actor of a {@link LocalSession}, at the same path in every process. At every ping interval it
  * pings the leader's {@link CoordinatorActor}, which answers with a {@link CoordinatorReply}. While
  * it does not know the leader, it pings the coordinators of all members. It also asks for the
  * group's members, so that it can find a leader that joined after this process was configured.
@@ -38,7 +38,7 @@ final class SessionActor extends AbstractBehavior<Object> {
    */
   private static final int SILENT_ELECTION_TIMEOUTS = 10;
 
-  /** Changes within this time are batched into one ping. */
+  /** Changes of the session's state within this time are batched into one ping. */
   private static final Duration BATCH_DELAY = Duration.ofMillis(2);
 
   /** The actor's local messages. */
@@ -127,7 +127,8 @@ final class SessionActor extends AbstractBehavior<Object> {
       }
       case NUDGE -> {
         tell(session.tick());
-        // Send the first change at once, because a terminating system soon stops its remoting.
+        // Send the first change of a batch at once. If the actor system is terminating, its
+        // remoting could stop before a delayed ping is sent.
         if (clock.monotonicNanos() - pingedNanos >= BATCH_DELAY.toNanos()) {
           sendPing();
         } else if (!timers.isTimerActive(Command.SEND_PING)) {

@@ -26,11 +26,12 @@ final class ActorCheck {
   private final Set<ActorRef> gated;
   private final Set<String> grantedLeases = ConcurrentHashMap.newKeySet();
 
-  /** The shard regions and singleton managers whose first actor has been checked. */
+  /** The shard regions and singleton managers whose first entity or singleton has been checked. */
   private final Set<ActorPath> checked = ConcurrentHashMap.newKeySet();
 
   /**
-   * Maps each actor that will start a child to the advice that is logged if the child is not gated.
+   * The actors that are expected to start a child. Each value is the advice to log if that child
+   * lacks the {@link GatedMailbox}.
    */
   private final Map<ActorRef, String> parents = new ConcurrentHashMap<>();
 
@@ -72,7 +73,7 @@ final class ActorCheck {
     }
   }
 
-  /** Sharding is not among our dependencies, so its settings are read by reflection. */
+  /** Reads the shard's settings by reflection, because Sharding is not among our dependencies. */
   private static boolean writesToAllNodes(ActorRef shard) throws ReflectiveOperationException {
     Object actor = ((ActorCell) ((ActorRefWithCell) shard).underlying()).actor();
     Field field =

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the {@link NodeAgent}, which renews this node's lease, and opens the {@link Gate} while the
  * lease is valid. At every interval it sends a report to the leader of the coordination group.
- * While the leader does not answer directly, it reports to all members, which relay the reports.
+ * While the leader does not answer directly, the actor reports to all members, which relay the
+ * reports.
  */
 final class AgentActor extends AbstractBehavior<Object> {
   /** After this many reports without a direct reply, reports go to all members. */
@@ -34,8 +35,8 @@ final class AgentActor extends AbstractBehavior<Object> {
   /**
    * Announces that the node is shutting down. The node <em>resigns</em>: it gives up its lease, and
    * asks to be expelled. The future completes when the log has recorded the expulsion, or when the
-   * wait times out. A downed node first stops its entities and singletons, because Pekko does not
-   * wait for them.
+   * wait times out. On a downed node, the future also waits until the entities and singletons have
+   * stopped, because Pekko's shutdown does not wait for them.
    *
    * @param limitNanos how long the node waits for a leader if its entities and singletons have all
    *     stopped
@@ -149,10 +150,11 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Returns true while the shutdown should wait for the expulsion. A node whose entities and
-   * singletons have all stopped even waits for an election to end. If its resignation were not
-   * recorded, the other nodes would assume that it still works, and would start no actors during
-   * the removal margin.
+   * Returns true while the shutdown should wait for the expulsion. If the node's entities and
+   * singletons have all stopped, it waits longer, so that a group without a leader can elect one.
+   * If its resignation were not recorded, the other nodes would assume that it still works, and
+   * would not restart its actors until the removal margin has passed. That margin is the time for
+   * which a node may keep working after its removal.
    */
   private boolean awaitsExpulsion(Resign request, long now) {
     boolean isIdle = agent.resigned() == Expulsion.Cause.LEFT && !agent.hasAbortedWork();
@@ -195,7 +197,8 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Answers lease requests on this actor, so that all earlier Cluster events have been processed.
+   * Answers the lease requests of shards and singleton managers. This runs in the actor, so that
+   * each answer takes all earlier Cluster events into account.
    */
   private Behavior<Object> answerLeases() {
     long now = clock.monotonicNanos();

@@ -42,7 +42,10 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private @Nullable NodeId leader;
   private long term;
 
-  /** Counts the ticks at which reports needed relaying, since the leader last replied. */
+  /**
+   * The number of ticks since the leader's last reply, counting only ticks at which reports needed
+   * relaying.
+   */
   private long unanswered;
 
   private boolean needsLeader;
@@ -128,8 +131,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Asks the local member who leads, but only while reports need relaying. In a healthy Cluster,
-   * nodes report directly to the leader.
+   * Gets the current leader from the local member's status, but only while reports need relaying.
+   * In a healthy Cluster, nodes report directly to the leader.
    */
   private void askForStatus() {
     if (needsLeader) {

@@ -12,9 +12,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link ArbiterPort} for a real process. It keeps connections to all Cluster nodes that
- * the coordination group has admitted, even while the local member is a follower. As soon as that
- * member becomes the leader, it can therefore tell which nodes have crashed.
+ * Implements {@link ArbiterPort} for a real process. It keeps connections to all admitted Cluster
+ * nodes (the nodes that the coordination group serves), even while the local member is a follower.
+ * As soon as that member becomes the leader, it can therefore tell which nodes have crashed.
  */
 final class ArbiterProcess implements ArbiterPort {
   private final Transport transport;

@@ -40,8 +40,8 @@ final class ChosenMailbox {
   private static final String SAME_AS_PARENT = "..";
 
   /**
-   * The search depth. The {@code Props} of an entity are in a closure nested in the shard's
-   * closure.
+   * How many levels of nested closures are searched for {@code Props}. The {@code Props} of an
+   * entity are in a closure inside the shard's closure.
    */
   private static final int DEPTH = 3;
 
@@ -76,7 +76,7 @@ final class ChosenMailbox {
 
   /**
    * Warns if the chosen mailbox sets a stash capacity. That setting has no effect, because a
-   * classic stash reads the settings of the deployment's mailbox.
+   * classic stash reads its capacity from the mailbox that the deployment configuration names.
    */
   private static void warnOfStash(Props chosen, ActorSystem system) {
     Config config = system.settings().config();

@@ -29,7 +29,8 @@ interface ClusterMembership extends ClusterPort {
 
   /**
    * Called when the node gets its first lease, which proves that the coordination group serves this
-   * node's Cluster. The actor then receives events with the states of the singleton managers.
+   * node's Cluster. The given actor then receives events with the states of this node's singleton
+   * managers.
    */
   default void onFirstLease(ActorRef<Object> actor) {}
 

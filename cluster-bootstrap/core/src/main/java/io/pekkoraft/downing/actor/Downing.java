@@ -42,8 +42,8 @@ public final class Downing {
    *
    * @param addresses supplies the addresses of the processes that have members
    * @param members supplies the local members by group name
-   * @param hasFailedMember tests whether any local member is out of service although it should be
-   *     taking part in its group
+   * @param hasFailedMember tests whether any local member should be taking part in its group, but
+   *     is out of service
    * @param askToHandOver takes the address of the coordination group's leader and a member's id,
    *     and asks that leader to transfer the leadership to that member
    */
@@ -142,7 +142,10 @@ public final class Downing {
     return agent;
   }
 
-  /** The actor resumes after a failure, because a restart would forget which leases are valid. */
+  /**
+   * Starts the arbiter or the agent. The actor resumes after a failure, because a restart would
+   * forget which leases are valid.
+   */
   private static ActorRef<Object> spawn(
       ActorSystem<?> system,
       DowningSettings settings,

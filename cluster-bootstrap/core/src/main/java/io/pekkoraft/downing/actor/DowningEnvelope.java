@@ -4,10 +4,11 @@ import io.pekkoraft.downing.DowningMessage;
 import org.apache.pekko.actor.DeadLetterSuppression;
 
 /**
- * A message on its way between two processes.
+ * Carries a downing message from one process to another.
  *
  * @param from the address of the process that sent this envelope
- * @param relayed whether a follower passes the message on between a node and the leader
+ * @param relayed whether the message travels between a Cluster node and the leader by way of a
+ *     follower
  */
 record DowningEnvelope(String from, boolean relayed, DowningMessage message)
     implements DeadLetterSuppression {}

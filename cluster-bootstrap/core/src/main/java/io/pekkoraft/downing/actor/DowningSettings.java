@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings under {@code pekko-raft.downing}, which {@code reference.conf} explains.
  *
- * <p>A process grants node leases only if {@code downing.mode} enables that. Granting needs the
- * Cluster's timeouts, and a process knows them only if it is configured for the Cluster.
+ * <p>A process grants node leases only if {@code downing.mode} enables that. It does not grant them
+ * by default, because it needs the Cluster's timeouts to do so, and knows those only if it is
+ * configured for the Cluster.
  *
  * @param group the name of the coordination group
  * @param interval how often a node reports to the group's leader to renew its node lease

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts this node's pauses, and the network cuts and expulsions that it learns of. The
- * reports come from the agent, which renews this node's lease, and from the arbiter, which grants
- * node leases while this process leads the coordination group. Thread-safe.
+ * Logs and counts this node's pauses, and the network cuts and expulsions that it learns of. Two
+ * actors report these events. The agent renews this node's lease, and the arbiter grants node
+ * leases while this process leads the coordination group. Thread-safe.
  */
 public final class DowningStatus implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -108,8 +108,8 @@ public final class DowningStatus implements Extension {
   }
 
   /**
-   * @param links describes the broken links; empty unless this process leads and a cut has
-   *     outlasted {@code heal-within}
+   * @param links describes the broken links; empty unless this process leads and a network cut has
+   *     lasted longer than the setting {@code heal-within}
    */
   synchronized void cut(String links, boolean isStuck) {
     if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {
@@ -183,7 +183,10 @@ public final class DowningStatus implements Extension {
         why.status(), why.members(), why.requests(), why.queues(), why.votes(), changes);
   }
 
-  /** A node stays ready in a short pause, because an election can pause all nodes for a moment. */
+  /**
+   * Returns the node's health. The node still counts as ready during a short pause, because an
+   * election can pause all nodes for a moment.
+   */
   public synchronized RaftHealth health() {
     return state == null || state == State.RUNNING || (state == State.PAUSED && !isPausedLong)
         ? RaftHealth.GOOD

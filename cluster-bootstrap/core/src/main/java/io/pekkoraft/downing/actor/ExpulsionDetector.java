@@ -17,8 +17,8 @@ import org.apache.pekko.remote.PhiAccrualFailureDetector;
  */
 public final class ExpulsionDetector implements FailureDetector, FailureDetectorWithAddress {
   /**
-   * The expelled addresses of each actor system. The key is the event stream, because Pekko gives a
-   * detector no other part of its actor system.
+   * For each actor system, the addresses of the expelled nodes. The key is the event stream,
+   * because Pekko gives a detector no other part of its actor system.
    */
   private static final Map<EventStream, Set<String>> EXPELLED = new WeakHashMap<>();
 
@@ -32,7 +32,10 @@ public final class ExpulsionDetector implements FailureDetector, FailureDetector
     expelled = expelledIn(events);
   }
 
-  /** The addresses of an actor system's members that are expelled and not removed yet. */
+  /**
+   * Returns the addresses of the Cluster members that the given actor system knows to be expelled,
+   * but has not removed yet.
+   */
   static synchronized Set<String> expelledIn(EventStream system) {
     return EXPELLED.computeIfAbsent(system, first -> ConcurrentHashMap.newKeySet());
   }

@@ -137,8 +137,8 @@ final class Gate implements Extension {
   }
 
   /**
-   * Stops the actor by force, because the closed gate would block any further message that it needs
-   * to stop.
+   * Stops the actor by force after its current message. The actor may need further messages to stop
+   * by itself, and the closed gate would block them.
    */
   void stopAfterThisMessage(ActorRef actor) {
     system.classicSystem().stop(actor);
@@ -258,8 +258,8 @@ final class Gate implements Extension {
   }
 
   /**
-   * Grants pending requests. A request is refused only at its deadline, because Pekko logs an error
-   * for each refusal.
+   * Grants the pending lease requests that may be granted now. Any other request is refused only at
+   * its deadline, because Pekko logs an error for each refusal.
    */
   synchronized void answerLeases(boolean toSingletons, boolean toShards, long nowNanos) {
     new HashMap<>(wanted)
@@ -285,7 +285,10 @@ final class Gate implements Extension {
     }
   }
 
-  /** Takes all leases away, and stops the actors of their holders. */
+  /**
+   * Takes the leases away from all shards and singleton managers, and stops their entities and
+   * singletons.
+   */
   synchronized void stopWork(long withinNanos) {
     stop.begin(held, actors, TimeAndChance.of(system).monotonicNanos() + withinNanos);
     held.clear();

@@ -34,9 +34,10 @@ final class GateCheck {
     String guardian = guardian(config);
     requireGate(system, List.of(guardian), 4);
     requireGate(system, List.of(SINGLETONS + "*"), 2);
-    // Check the application's deployment entries too. Pekko follows only the most specific path, so
-    // an application's entry can hide the entry that sets the gated mailbox. This can affect even
-    // actors that the application's entry does not match.
+    // Check the application's deployment entries too. At each level of an actor's path, Pekko
+    // follows only the most specific match and does not backtrack. So an application's entry can
+    // hide the entry that sets the gated mailbox, even for actors whose full path the application's
+    // entry does not match.
     for (String key : config.getObject("pekko.actor.deployment").keySet()) {
       List<String> path = List.of(key.replaceFirst("^/", "").split("/", -1));
       if (path.get(0).equals(guardian)) {

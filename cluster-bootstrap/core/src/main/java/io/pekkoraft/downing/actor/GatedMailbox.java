@@ -64,8 +64,8 @@ public final class GatedMailbox
   /**
    * Returns true for Sharding's helper actors, which the deployment for entities also matches.
    * Pausing them could make the shard time out, and stopping them would leave a handoff unanswered.
-   * Returns false for the shard coordinator, which has no lease of its own and therefore needs the
-   * gate.
+   * Returns false for the shard coordinator, which has no lease of its own and therefore must pause
+   * when the node loses its node lease.
    */
   private static boolean servesShard(ActorRef actor) {
     String type = LocalWork.className(actor);
@@ -105,12 +105,12 @@ public final class GatedMailbox
     }
 
     /**
-     * Recognizes a stop message by its sender. A shard or singleton manager sends only stop
-     * messages as itself, and forwards all other messages with their original sender.
+     * Recognizes a stop message by its sender. A shard or singleton manager names itself as the
+     * sender only of stop messages. It forwards all other messages with their original sender.
      */
     private boolean sendsStopMessages(ActorRef sender) {
       if (!(sender instanceof ActorRefWithCell)) {
-        return false; // Asking for the path of a temporary actor would register it.
+        return false; // Calling path() on a temporary actor makes Pekko register that actor.
       }
       ActorPath from = sender.path();
       ActorPath parent = owner.path().parent();

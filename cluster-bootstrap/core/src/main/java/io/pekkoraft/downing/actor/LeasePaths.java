@@ -38,7 +38,10 @@ final class LeasePaths {
     return lease.startsWith(ofManager(system.systemGuardian().path().child(guardian)) + "/");
   }
 
-  /** Returns a terminated reference if the manager has ended. */
+  /**
+   * Returns the singleton manager that uses the lease, or a terminated reference if that manager
+   * has ended.
+   */
   ActorRef managerOf(String lease) {
     ActorPath root = system.provider().rootPath();
     List<String> path = List.of(lease.substring(ofManager(root).length()).split("/", -1));

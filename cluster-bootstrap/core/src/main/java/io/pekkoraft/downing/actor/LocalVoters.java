@@ -31,7 +31,10 @@ final class LocalVoters {
     askedNanos = clock.monotonicNanos() - 4 * electionNanos;
   }
 
-  /** Returns null until the members have had the time to answer. */
+  /**
+   * Returns the voters and the leader of each group, or null until the local members have had time
+   * to report their status.
+   */
   synchronized @Nullable List<Group> groups() {
     long now = clock.monotonicNanos();
     if (now - askedNanos >= 4 * electionNanos) {

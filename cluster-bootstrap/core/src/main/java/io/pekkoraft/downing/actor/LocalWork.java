@@ -53,7 +53,7 @@ final class LocalWork {
     return !managers.isEmpty();
   }
 
-  /** Called when the coordinated shutdown stops waiting for the entities to finish. */
+  /** Called when the coordinated shutdown is no longer waiting for the entities to finish. */
   void onHandOffOver() {
     isHandOffOver = true;
   }
@@ -62,7 +62,10 @@ final class LocalWork {
     return isHandOffOver && hasEntities();
   }
 
-  /** Returns the named children, which excludes a singleton manager's internal helper actor. */
+  /**
+   * Returns the children that have explicit names. This leaves out a singleton manager's internal
+   * helper actor, which is anonymous.
+   */
   static List<ActorRef> namedChildren(ActorRef parent) {
     return parent instanceof ActorRefWithCell local
         ? CollectionConverters.asJavaCollection(local.children()).stream()

@@ -16,18 +16,22 @@ final class NodeLiveness {
   private final ToLongFunction<String> bootIdAt;
   private final Predicate<String> refuses;
 
-  /** The boot id of the process that first answered at the address of each admitted node. */
+  /**
+   * For each admitted node (a Cluster node that the coordination group serves), the boot id of the
+   * first process that answered at its address.
+   */
   private final Map<ClusterNode, Long> bootIds = new HashMap<>();
 
   /**
-   * @param bootIdAt gives 0 while no process answers at an address
+   * @param bootIdAt gives the boot id of the process at an address, or 0 while no process answers
+   *     there
    */
   NodeLiveness(ToLongFunction<String> bootIdAt, Predicate<String> refuses) {
     this.bootIdAt = bootIdAt;
     this.refuses = refuses;
   }
 
-  /** To be called at every interval. */
+  /** Remembers the boot id of each node that answers for the first time. Call this periodically. */
   void observe(List<ClusterNode> admitted) {
     for (ClusterNode node : admitted) {
       long bootId = bootIdAt.applyAsLong(node.address());

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the entities and singletons of a node by their stop messages, and kills those that remain
- * at a deadline. Mailboxes call {@link #isReplaced} and {@link #onStopped}; all other calls come
- * from the {@link AgentActor}.
+ * Stops the entities and singletons of a node by having Pekko send them their stop messages, and
+ * kills those that still run at a deadline. Mailboxes call {@link #isReplaced} and {@link
+ * #onStopped}; all other calls come from the {@link AgentActor}.
  *
  * <p>A singleton's manager sends the stop message when it loses its lease. A shard that loses its
  * lease kills its entities without that message, so the shard is first told to hand them off.
@@ -36,7 +36,7 @@ final class OrderlyStop {
   /** Entities that get no stop message, because their successors may already run on other nodes. */
   private final Set<ActorRef> replaced = ConcurrentHashMap.newKeySet();
 
-  /** The lease-loss callbacks of the shards that are handing off. */
+  /** The lease-loss callbacks of the shards that are handing off their entities. */
   private final List<Runnable> shards = new ArrayList<>();
 
   /**
@@ -55,7 +55,7 @@ final class OrderlyStop {
 
   /**
    * @param leases the lease-loss callbacks by lease name
-   * @param actors a live view of the gated actors that have not stopped
+   * @param actors a live view of the actors that have a {@link GatedMailbox} and have not stopped
    */
   void begin(Map<String, Runnable> leases, Set<ActorRef> actors, long deadlineNanos) {
     if (!isUnderWay()) {

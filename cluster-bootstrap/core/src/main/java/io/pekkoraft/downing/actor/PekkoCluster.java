@@ -35,7 +35,10 @@ import scala.Option;
 final class PekkoCluster implements ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
 
-  /** The time allowed for the other nodes to learn of an expulsion. */
+  /**
+   * A node that is expelled because of a network cut waits this long before it downs itself, so
+   * that the other nodes can learn of the expulsion.
+   */
   private static final Duration SELF_DOWN_DELAY = Duration.ofMillis(500);
 
   private static final Set<MemberStatus> LEAVING =
@@ -153,7 +156,8 @@ final class PekkoCluster implements ClusterMembership {
     } else if (member.status().equals(MemberStatus.down())) {
       Transport.of(system).expectQuarantine(node.uid());
       if (node.equals(self())) {
-        // Gossip may mark this node as down before the notice of its expulsion arrives.
+        // Other nodes may already run this node's entities, because gossip can mark this node as
+        // down before it learns of its expulsion.
         gate.onReplaced();
       }
       agent.onDowned(node);
@@ -281,12 +285,13 @@ final class PekkoCluster implements ClusterMembership {
 
   /**
    * Quarantines an expelled node early; Pekko would do so only at its removal. Without the early
-   * quarantine, a shard coordinator could see the node's regions stop, replicate that change to all
-   * nodes, and wait 5 s for the expelled node's reply.
+   * quarantine, a shard coordinator could see the node's regions stop. It would replicate that
+   * change to all nodes, and wait 5 s for the expelled node's reply.
    *
    * <p>The quarantine also blocks the gossip that tells the node of its expulsion. So a process
-   * quarantines the node only if it can tell the node itself. To do that, the process must run a
-   * member of the coordination group and have a direct connection to the node.
+   * quarantines the node only if the process itself can tell the node of the expulsion. To do that,
+   * the process must run a member of the coordination group and have a direct connection to the
+   * node.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process of a downed node with a failure, so that its supervisor restarts it. By default
- * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
+ * Ends the process of a downed node with a nonzero exit code, so that its supervisor restarts it.
+ * By default Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
  * <p>Pekko's {@code exit-jvm} cannot be used for this purpose, because it would also end a JVM that
  * runs tests. Like that setting, this class waits for the actor system only until the last shutdown
- * phase times out. The wait is limited because a blocked actor can prevent termination, and so can
- * Pekko's remoting while a link is cut.
+ * phase times out. The wait is limited because the actor system may never terminate: an actor can
+ * be blocked, and Pekko's remoting can hang while a network link is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);

@@ -11,8 +11,9 @@ import scala.concurrent.duration.FiniteDuration;
 
 /**
  * The downing provider that leaves decisions to the coordination group. The {@link AgentActor} does
- * the work. This class does not start that actor, because it must also run while an application
- * still uses the Split Brain Resolver during a rolling switch.
+ * the work. This class does not start that actor, because the actor must also run without this
+ * provider. That happens during a rolling switch, while an application still uses the Split Brain
+ * Resolver.
  */
 public final class RaftDowningProvider extends DowningProvider {
 

@@ -23,8 +23,8 @@ final class SettingOrigins {
   }
 
   /**
-   * The Pekko settings whose values come from {@code pekko-raft-cluster.conf} or from the file that
-   * it includes, each as {@code key = value}.
+   * The Pekko settings whose values come from {@code pekko-raft-cluster.conf} or from {@code
+   * pekko-raft-application.conf}, which that file includes, each as {@code key = value}.
    */
   static List<String> included(Config config) {
     return config.withOnlyPath("pekko").entrySet().stream()

@@ -17,10 +17,11 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the shutdown of a Cluster node that hosts a Raft member. The node stays in the Cluster
- * until the nodes that shut down at the same time have stopped first their entities and then their
- * singletons. When all nodes are stopped at once, the quickest would otherwise stop their members,
- * and actors that are still finishing their work would lose the journal and the leases.
+ * Delays the shutdown of a Cluster node that hosts a Raft member. If other nodes shut down at the
+ * same time, this node stays in the Cluster until their entities, and then their singletons, have
+ * stopped. When all nodes are stopped at once, the quickest nodes would otherwise stop their Raft
+ * members too early, and actors that are still finishing their work would lose the journal and the
+ * leases.
  *
  * <p>There is one barrier for entities and one for singletons. A node runs a marker actor from the
  * start of its shutdown until its own entities (or singletons) have stopped. It removes its own
@@ -64,13 +65,14 @@ final class ShutdownBarrier {
     Gate gate = Gate.of(system);
     ShutdownBarrier entities =
         new ShutdownBarrier(system, () -> hasMember, ENTITIES, gate.work()::hasEntities);
-    // Wait for only 90% of the phase's timeout. If entities are still running then, the other nodes
-    // can learn of them in the remaining time, before this node is removed.
+    // Wait for only 90% of the phase's timeout. If entities are still running then, the remaining
+    // time lets the other nodes learn of that before this node is removed.
     entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
     var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
     BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();
-    // A node that has hosted a singleton must not wait if another node stays up. That other node
-    // requests the next handover of the singleton only after the former host is removed.
+    // If this node has hosted a singleton and another node stays up, this node must not wait for
+    // other nodes' singletons. The staying node asks to take over a singleton only after this node
+    // is removed from the Cluster.
     BooleanSupplier waits =
         () -> hasMember && !(gate.work().hasHostedSingleton() && isAnyOtherUp(Cluster.get(system)));
     new ShutdownBarrier(system, waits, SINGLETONS, stopsSingleton)

@@ -9,13 +9,15 @@ import org.apache.pekko.actor.FSM;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Finds out whether this node's singleton managers have handed over to another Cluster.
+ * Finds out whether this node's singleton managers have handed their singletons over to another
+ * Cluster.
  *
- * <p>When Pekko removes the oldest node, the next oldest asks that node's address for the handover.
- * A new process at that address complies, even if it has formed a second Cluster. That process
- * stays the oldest node of the second Cluster, but never runs a singleton or shard coordinator
- * again. A special mailbox for the managers cannot filter the request out, because Pekko keeps only
- * one deployment entry under {@code /singletonManager*}, and the singletons need that entry.
+ * <p>When Pekko removes the oldest node, the next oldest sends a handover request to the removed
+ * node's address. A new process at that address hands its singletons over, even if it has formed a
+ * second Cluster. That process stays the oldest node of the second Cluster, but never runs a
+ * singleton or shard coordinator again. A special mailbox for the managers cannot filter the
+ * request out, because Pekko keeps only one deployment entry under {@code /singletonManager*}, and
+ * the singletons need that entry.
  */
 final class SingletonManagers {
   private static final Set<String> HANDED_OVER = Set.of("HandingOver", "End");
