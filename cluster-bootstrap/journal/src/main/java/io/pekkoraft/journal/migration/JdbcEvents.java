@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of pekko-persistence-jdbc. The plug-in's queries expose neither tags nor ids whose
- * events are all deleted, so this class uses SQL. When the plug-in deletes events, it keeps the row
- * of the last one and marks it as deleted.
+ * The events of pekko-persistence-jdbc. This class uses SQL, because the plug-in's queries do not
+ * return an event's tags, and omit persistence ids whose events are all deleted. When the plug-in
+ * deletes events, it keeps the row of the last deleted event and marks that row as deleted.
  */
 record JdbcEvents(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =

@@ -64,7 +64,10 @@ final class JdbcTables implements AutoCloseable {
 
   /** A separate class, because an application may exclude HikariCP from its class path. */
   private static final class Hikari {
-    /** Fails fast. The plug-in's own pool would retry silently for minutes. */
+    /**
+     * Tries to connect, and fails at once if it cannot. The plug-in's own pool would retry silently
+     * for minutes.
+     */
     static void connectOnce(String pluginId, HikariConfig pool) {
       HikariConfig once = new HikariConfig();
       pool.copyStateTo(once);
@@ -98,7 +101,10 @@ final class JdbcTables implements AutoCloseable {
     }
   }
 
-  /** Returns an aggregate of the main table, or 0 if the table is empty. */
+  /**
+   * Evaluates an SQL aggregate such as {@code COUNT(*)} over the main table. Returns 0 if the table
+   * is empty.
+   */
   long number(String aggregate) {
     AtomicLong result = new AtomicLong();
     query(
@@ -106,7 +112,9 @@ final class JdbcTables implements AutoCloseable {
     return result.get();
   }
 
-  /** Returns the highest number in a column of the main table, among the rows of one id. */
+  /**
+   * Returns the highest number in a column of the main table, among the rows of one persistence id.
+   */
   OptionalLong highest(String column, String id) {
     String select =
         "SELECT MAX(" + column + ") FROM <" + mainTable + "> WHERE <.persistenceId> = ?";
@@ -130,8 +138,8 @@ final class JdbcTables implements AutoCloseable {
   }
 
   /**
-   * Inserts a row into the main table for each item that has none yet. The caller has checked that
-   * the existing rows match the first items.
+   * Inserts one row per item into the main table. If the table already has n rows, the first n
+   * items are skipped. The caller has checked that those rows match those items.
    */
   void insertRest(Items items, ItemWriter writer) {
     Items rest = items.range(rows(), Long.MAX_VALUE);
@@ -153,7 +161,7 @@ final class JdbcTables implements AutoCloseable {
     }
   }
 
-  /** Reads a serializer id, a manifest and bytes from three columns. */
+  /** Reads a serializer id, a manifest and bytes from three consecutive columns. */
   static Optional<SerializedValue> value(ResultSet row, int first) throws SQLException {
     int serializer = row.getInt(first);
     String manifest = text(row, first + 1);

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * The persistence ids that an operator has listed for an import.
  *
  * <p>Blanks or quotes around an id in a file were usually added by the tool that wrote the file,
- * but they can also be part of the id, and a wrong guess would omit an entity. So the possible
- * spellings of each line are looked up in the source. A line stands for its first spelling that
- * exists there and that no other line has taken.
+ * but they can also be part of the id, and a wrong guess would omit an entity. So each line is
+ * looked up in the import's source in several spellings, with and without its blanks and quotes.
+ * The first spelling that exists there is used, unless another line already uses it.
  */
 public final class ListedIds {
   private static final Pattern MARGINS = Pattern.compile("^[\\h\\uFEFF]+|\\h+$");
@@ -43,7 +43,10 @@ public final class ListedIds {
     this.found = found;
   }
 
-  /** Takes the ids as they are. They need not fit into the heap. */
+  /**
+   * Takes the ids exactly as they are given. They are not copied, so they need not fit into the
+   * heap.
+   */
   public static ListedIds of(Iterable<String> ids) {
     return new ListedIds(ids, null);
   }
@@ -98,12 +101,17 @@ public final class ListedIds {
     return MARGINS.matcher(line).replaceAll("");
   }
 
-  /** Returns a view of the ids to import, which is complete after {@link #lookUp}. */
+  /**
+   * Returns a view of the ids to import. The view is complete only after {@link #lookUp} has run.
+   */
   Iterable<String> ids() {
     return found == null ? entries : found;
   }
 
-  /** Looks up all entries in the source, and returns the missing ones unchanged. */
+  /**
+   * Looks up all entries in the source, and returns those that are not found, as the operator wrote
+   * them.
+   */
   List<String> lookUp(Predicate<String> isInSource) {
     Set<String> taken = found;
     if (taken != null) {

@@ -59,7 +59,10 @@ public final class MigrationRun implements AutoCloseable {
     changeLock(Mode.OPEN, "");
   }
 
-  /** Unlocks the journal if it is empty and the lock still has the given generation. */
+  /**
+   * Unlocks the journal if it is empty and its {@link MigrationLock} has not changed since the
+   * given generation.
+   */
   void unlockIfEmpty(long generation) {
     lock = locks.read();
     if (lock.generation() == generation && hasImportedNothing()) {
@@ -69,8 +72,8 @@ public final class MigrationRun implements AutoCloseable {
 
   /**
    * Returns whether the journal is empty. A write of an earlier import may still be in flight. So
-   * this method takes over the import lock, which blocks such writes, and then checks a second
-   * time.
+   * this method locks the journal anew, which makes the journal refuse such writes, and then checks
+   * a second time.
    */
   private boolean hasImportedNothing() {
     if (!raft.isEmpty()) {

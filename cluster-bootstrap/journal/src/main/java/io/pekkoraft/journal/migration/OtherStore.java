@@ -4,14 +4,17 @@ import java.util.OptionalLong;
 
 /** The events, the snapshots or the durable states of another plug-in. */
 interface OtherStore extends Items {
-  /** Whether the store has one order across all ids, with offsets that an import keeps. */
+  /**
+   * Whether the store orders the items of all persistence ids by a global offset. An import keeps
+   * those offsets.
+   */
   default boolean hasOffsets() {
     return false;
   }
 
   /**
-   * Returns the offset of a projection that has read everything, if the store can provide that
-   * offset.
+   * Returns the offset that a projection has after reading the whole store. Empty if the store
+   * cannot provide that offset.
    */
   default OptionalLong lastOffset() {
     return OptionalLong.empty();

@@ -36,8 +36,8 @@ final class OtherStores implements AutoCloseable {
   private static final String BINDINGS = "event-adapter-bindings";
 
   /**
-   * Older versions of the plug-in are incompatible, because Slick 3.5 changed the type of its
-   * database object.
+   * The oldest supported version of pekko-persistence-jdbc. Older versions are incompatible,
+   * because Slick 3.5 changed the type of its database object.
    */
   private static final Library JDBC_PLUGIN =
       new Library(
@@ -160,7 +160,7 @@ final class OtherStores implements AutoCloseable {
           "the database settings of "
               + id
               + " are wrong or incomplete. If the application does not use this plugin, write none"
-              + " in its place. "
+              + " in its place as the plugin id. "
               + wrong.getMessage());
     }
     databases.add(tables);

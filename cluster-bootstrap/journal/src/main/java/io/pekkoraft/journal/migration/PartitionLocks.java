@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Treats the {@link MigrationLock}s of all partitions as a single lock. The locks are changed in
- * partition order, so after an interruption the first partition has the latest state.
+ * partition order, so after an interrupted change the first partition's lock is the most recent.
  */
 final class PartitionLocks {
   private static final String ACTION = "change the journal's lock";
@@ -43,8 +43,8 @@ final class PartitionLocks {
   MigrationLock change(Mode mode, String other) {
     for (int i = 0; i < partitions.size(); i++) {
       if (!tryChange(i, mode, other)) {
-        // Unlock in reverse order, so that a crash here leaves the same state as a crash
-        // while locking.
+        // Release the locks taken so far in reverse order, so that a crash here leaves the same
+        // state as a crash while locking.
         for (int taken = i - 1; taken >= 0 && !mayHaveImportedItems(); taken--) {
           var unused = tryChange(taken, Mode.OPEN, "");
         }
@@ -62,7 +62,10 @@ final class PartitionLocks {
     return locks.get(locks.size() - 1).mode() == Mode.IMPORT;
   }
 
-  /** Returns false if the partition refuses an import, because it has been used. */
+  /**
+   * Returns false if the partition refuses an import because an application or an earlier import
+   * has already used the partition.
+   */
   private boolean tryChange(int partition, Mode mode, String other) {
     long generation = locks.get(partition).generation();
     var changed =

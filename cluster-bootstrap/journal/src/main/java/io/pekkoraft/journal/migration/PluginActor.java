@@ -13,7 +13,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-/** Talks to a journal or a snapshot store with the messages that a persistent actor sends it. */
+/** Talks to a journal or a snapshot store using the same messages as a persistent actor. */
 record PluginActor(ExtendedActorSystem system, ActorRef plugin) {
   /**
    * Sends a request, and collects the replies up to and including the first one for which {@code

@@ -118,7 +118,10 @@ final class PluginEvents implements OtherStore {
         : event.withPayload(new Tagged(event.payload(), new TreeSet<>(tags)));
   }
 
-  /** Writes and deletes a dummy event, the only way to raise the highest sequence number. */
+  /**
+   * Writes a dummy event and deletes it. That is the only way to raise the highest sequence number
+   * of a persistence id.
+   */
   private void raise(Item.Highest highest) {
     String id = highest.id();
     long number = highest.sequenceNr();
@@ -133,7 +136,7 @@ final class PluginEvents implements OtherStore {
         DeleteMessagesSuccess.class);
   }
 
-  /** Writes the events, skipping those up to the target's highest sequence number. */
+  /** Writes the events, skipping those whose sequence numbers the plug-in has already reached. */
   private void append(String id, List<PersistentRepr> events) {
     long highest = PluginReplay.highest(journal, id);
     long last = events.get(events.size() - 1).sequenceNr();

@@ -8,14 +8,14 @@ import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.PersistentRepr;
 
 /**
- * Reads the events of one id from any journal plug-in. The plug-in deserializes them, which fails
- * for an old event whose class is gone. If a range of events cannot be read, it is halved
- * repeatedly until the unreadable event is found.
+ * Reads the events of one persistence id from any journal plug-in. The plug-in deserializes them,
+ * which fails for an old event whose class is gone. If a range of events cannot be read, the range
+ * is halved repeatedly until the unreadable event is found.
  */
 final class PluginReplay {
   static final int PAGE = 64;
 
-  /** The number of sequence numbers that a page covers after an empty page. */
+  /** How many sequence numbers the next page covers if the previous page had no events. */
   private static final int PAGE_IN_GAP = 1024;
 
   /** Handles an unreadable event. It throws unless the replay may skip the event. */
@@ -59,7 +59,8 @@ final class PluginReplay {
 
   /**
    * Delivers all events. Each page covers a range of sequence numbers. Paging by event count could
-   * end too early, because a plug-in may count deleted events and return an empty page.
+   * end too early, because a plug-in may count deleted events towards the limit and then return an
+   * empty page.
    *
    * @return the id's highest sequence number if the event with that number was not delivered, or
    *     else 0
@@ -112,7 +113,7 @@ final class PluginReplay {
   private void deliver(PersistentRepr event) {
     if (event.sequenceNr() <= last) {
       throw OperatorException.refused(
-          "'%s' repeats the sequence number %d. Remove the events of its second writer."
+          "'%s' repeats the sequence number %d. Two writers have used this id: remove the events of the second one."
               .formatted(id, event.sequenceNr()));
     }
     last = event.sequenceNr();

@@ -46,7 +46,7 @@ record PluginSnapshots(
     }
   }
 
-  /** Returns the newest snapshot up to a sequence number. */
+  /** Returns the newest snapshot whose sequence number is at most {@code upTo}. */
   private Optional<SelectedSnapshot> load(String id, long upTo) {
     Optional<SelectedSnapshot> found = Optional.empty();
     SnapshotProtocol.Response reply = ask(id, 0, upTo);
@@ -54,8 +54,8 @@ record PluginSnapshots(
       found = OptionConverters.toJava(result.snapshot()).filter(it -> numberOf(it) <= upTo);
     }
     if (found.isPresent() && numberOf(found.get()) < upTo) {
-      // Some stores silently return an older snapshot if they cannot read the newest. Asking
-      // for only the newer range makes them report the failure.
+      // Some stores silently return an older snapshot if they cannot read the newest. A second
+      // request, only for snapshots newer than the one found, makes them report the failure.
       reply = ask(id, numberOf(found.get()) + 1, upTo);
     }
     if (!(reply instanceof SnapshotProtocol.LoadSnapshotFailed failed)) {

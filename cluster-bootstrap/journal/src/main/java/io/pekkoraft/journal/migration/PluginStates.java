@@ -52,7 +52,10 @@ record PluginStates(
     return Blocking.await("read the durable state of '" + id + "'", store.getObject(id));
   }
 
-  /** Stores accept only consecutive revisions, so the value is written once for each revision. */
+  /**
+   * Stores accept only consecutive revisions, so a state's value is written repeatedly, once for
+   * each revision up to the state's own.
+   */
   @Override
   public void write(Items items) {
     items.forEach(

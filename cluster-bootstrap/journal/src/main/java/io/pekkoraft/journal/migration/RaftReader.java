@@ -25,17 +25,23 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Reads everything that the locked replicated journal stores, one page at a time. */
+/**
+ * Reads all data of the replicated journal, one page at a time, while a migration has locked the
+ * journal.
+ */
 final class RaftReader {
   private static final String ACTION = "read the replicated journal";
 
   /**
-   * The maximum number of entity types for which events are read in offset order. The merge keeps
-   * one page per type in memory.
+   * Events are read in offset order only if there are at most this many entity types. That order
+   * comes from merging the events of all types, which keeps one page per type in memory.
    */
   private static final int MAX_TYPES = 256;
 
-  /** The number of events buffered for each entity type, divided among the partitions. */
+  /**
+   * The number of events buffered for each entity type. Each partition gets an equal share of this
+   * buffer.
+   */
   private static final int PAGE_EVENTS = 256;
 
   private final JournalClients clients;
@@ -45,8 +51,8 @@ final class RaftReader {
   }
 
   /**
-   * Delivers the events id by id, followed by an {@link Item.Highest} for each id whose last event
-   * is deleted.
+   * Delivers the events, grouped by persistence id. After all events, it delivers an {@link
+   * Item.Highest} for each id whose last event is deleted.
    */
   void events(Consumer<Item> receiver) {
     scan(

@@ -59,7 +59,10 @@ final class RaftWriter {
     }
   }
 
-  /** Batches an event. An oversized event is sent alone, so that the error identifies it. */
+  /**
+   * Adds an event to the current batch. An oversized event is sent alone, so that the error names
+   * this event if the journal refuses it.
+   */
   private void gather(StampedEvent event) {
     long bytes =
         event.event().sizeBound() + new MigrationOperation.ImportEvents(List.of(event)).keyBytes();

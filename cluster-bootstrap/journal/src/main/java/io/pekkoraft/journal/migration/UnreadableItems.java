@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Decides whether an import may skip an item that the source cannot deserialize. Skipping requires
- * that the operator has allowed it, and that a recovery from the newest snapshot does not need the
- * item.
+ * Decides whether an import may skip an item that the source cannot deserialize. An item is skipped
+ * only if the operator has allowed that, and if its entity can recover from its newest snapshot
+ * without the item.
  *
  * @param isImport false for an export, which must be able to read back everything that it wrote
  * @param newestSnapshot returns the sequence number of an id's newest snapshot in the source
@@ -38,7 +38,9 @@ record UnreadableItems(
       }
       if (sequenceNr > replacedTo) {
         throw OperatorException.failed(
-            failure + ". No snapshot replaces it, so check its class and its serializer.");
+            failure
+                + ". No snapshot replaces it, so it cannot be skipped. Check its class and its"
+                + " serializer.");
       }
       requireAllowed(failure);
       numbers.accept(sequenceNr);
@@ -72,8 +74,8 @@ record UnreadableItems(
     if (!isAllowed) {
       throw OperatorException.failed(
           failure
-              + ". A later snapshot replaces it. Put its class back on the class path, or let an"
-              + " import leave out such items (--skip-unreadable).");
+              + ". A later snapshot replaces it. Put the unreadable item's class back on the class"
+              + " path, or let an import leave out such items (--skip-unreadable).");
     }
   }
 }

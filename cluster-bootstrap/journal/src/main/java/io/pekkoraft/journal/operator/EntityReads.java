@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers one operator request for the stored data of entities. Unlike a recovery, reading does not
- * lock out a running entity.
+ * Answers one operator request for the stored data of entities. Unlike the recovery of an entity,
+ * these reads do not make the journal refuse the writes of an instance that is already running.
  */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;

@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
  * finished is simply repeated.
  *
  * <ol>
- *   <li>A client with a fresh boot id takes ownership of each id, which fences a running entity. It
- *       then deletes the id's data. The highest sequence number remains, so that a delayed write
- *       cannot restart the history.
- *   <li>Each Cluster node stops the entities. If they were stopped before the deletion, they could
- *       restart and recover the old state.
+ *   <li>A client with a fresh boot id takes ownership of each id, so that the journal refuses the
+ *       writes of a running entity. The client then deletes the id's data. The highest sequence
+ *       number remains, so that a delayed write cannot store the id's first events again.
+ *   <li>Each Cluster node stops the entities with those ids. This comes after the deletion, because
+ *       otherwise they could restart and recover the old state.
  *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
  *   <li>No member needs the older log entries now, so each node drops them and rewrites its log.
  *   <li>A final check verifies that no partition has moved and no id was written meanwhile.
@@ -51,7 +51,8 @@ final class EraseRun {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The data and metadata stored for an id. Sequence numbers and revisions remain after a deletion.
+   * What the journal stores for a persistence id. The first three flags stay true after a deletion,
+   * because sequence numbers and revisions remain.
    */
   private record Traces(
       boolean hadEvents, boolean hadSnapshots, boolean hasRevision, boolean hasData) {}
@@ -149,8 +150,9 @@ final class EraseRun {
     if (traces.hadEvents()) {
       deleted = deleteAsOwner(client, id);
     } else if (traces.hadSnapshots()) {
-      // Take ownership of the id only if needed. An entity that keeps its events in another journal
-      // never opens its id here, so it could not take the ownership back.
+      // Take ownership of the id only if needed. An entity takes ownership when it recovers its
+      // events from this journal. If it keeps its events in another journal, it could never take
+      // the ownership back.
       deleted =
           client
               .deleteSnapshots(id, SnapshotCriteria.ALL)
@@ -199,12 +201,15 @@ final class EraseRun {
                                 now ->
                                     now.hasData()
                                         && unfinished.add(
-                                            "'" + id + "' was written again. Stop its senders."))));
+                                            "'"
+                                                + id
+                                                + "' was written again. Stop whatever sends"
+                                                + " commands to this entity."))));
   }
 
   private CompletionStage<Void> stopEntities(NodeSurvey survey) {
-    // A node that runs release 0.4.0 does not report the Cluster's nodes, but it appears in the
-    // reports of newer nodes.
+    // Merge the lists of Cluster nodes from all reports. A node that runs release 0.4.0 sends no
+    // such list, but it appears in the lists of newer nodes.
     Set<String> nodes = new TreeSet<>();
     survey.reports().forEach(report -> nodes.addAll(report.texts("cluster")));
     nodes.retainAll(survey.reports().stream().map(report -> report.text("address")).toList());
@@ -214,7 +219,11 @@ final class EraseRun {
         .thenAccept(
             missing ->
                 missing.stream()
-                    .filter(node -> !survey.allHolders().contains(node)) // The purge reports these.
+                    .filter(
+                        node ->
+                            !survey
+                                .allHolders()
+                                .contains(node)) // askHolders reports silent storage nodes.
                     .forEach(
                         node ->
                             unfinished.add(

@@ -11,15 +11,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The immutable content of a request or an answer: named strings, longs, booleans, lists and nested
- * trees. A missing field reads as empty, 0 or false, so releases can add fields.
+ * The immutable content of an admin request or its answer: named strings, longs, booleans, lists
+ * and nested trees. A missing field reads as empty, 0 or false, so a newer release can add fields
+ * and still understand older nodes.
  */
 public record FieldTree(Map<String, Object> fields) {
   static final FieldTree EMPTY = new FieldTree(Map.of());
 
   private static final int MAX_DEPTH = 8;
 
-  /** Returns a copy with one more field, unless the value is an empty {@code Optional}. */
+  /**
+   * Returns a copy with one more field. If the value is an empty {@code Optional}, it returns this
+   * tree unchanged.
+   */
   public FieldTree with(String name, Object value) {
     if (value instanceof Optional<?> optional) {
       return optional.map(present -> with(name, present)).orElse(this);

@@ -84,7 +84,10 @@ final class LocalReport {
         .with("roomBytes", Math.max(0, space.freeBytes() - space.neededBytes()));
   }
 
-  /** Identifies the journal, since a connected process may belong to another application. */
+  /**
+   * Returns a name that identifies the journal. Reports carry it, because a survey may also reach a
+   * process of another application.
+   */
   static String identityOf(JournalGroup journal) {
     return journal.here().configuration().cluster() + "|" + journal.partitions().get(0).name();
   }
@@ -104,8 +107,8 @@ final class LocalReport {
   }
 
   /**
-   * Returns the addresses of all known nodes. Client-only nodes are found through connections and
-   * Pekko Cluster.
+   * Returns the addresses of all known nodes. Client-only nodes are not in the address book, so the
+   * transport's connections and the nodes of Pekko Cluster are added.
    */
   private Set<String> peers() {
     Set<String> peers = new TreeSet<>(journal.here().book().addresses().values());

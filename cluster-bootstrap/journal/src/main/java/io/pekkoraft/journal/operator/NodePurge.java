@@ -32,8 +32,8 @@ import org.apache.pekko.Done;
 /** Physically removes the deleted data of the given partitions from this node's files. */
 final class NodePurge {
   /**
-   * Gives followers time to receive an entry before it is dropped, and the write-ahead log time to
-   * delete it afterwards.
+   * The pause before and after log entries are dropped. The first pause lets followers receive the
+   * entries, and the second lets the write-ahead log delete them.
    */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -61,8 +61,8 @@ final class NodePurge {
   }
 
   /**
-   * Reports copies of the partition's files that were set aside for the operator. They are not
-   * deleted, since they may hold the only copy of other data.
+   * Reports old copies of the partition's files that were kept for the operator, for example after
+   * damage or a restore. They are not deleted, since they may hold the only copy of other data.
    */
   private void noteCopies(JournalPartition partition) {
     DataDirectory data = Objects.requireNonNull(scope.journal().localGroups().data());
@@ -75,8 +75,8 @@ final class NodePurge {
         noteCopies(directory, "kept-");
         Path parent = directory.resolve("..").normalize();
         noteCopies(parent, directory.getFileName() + ".kept-");
-        // For a restore or a recovery, the manual tells the operator to add this suffix to the old
-        // data directories.
+        // The manual tells the operator to add ".old" to the name of each data directory before a
+        // restore or a recovery.
         noteCopies(parent, directory.getFileName() + ".old");
       }
     } catch (IOException failed) {
@@ -173,8 +173,8 @@ final class NodePurge {
   }
 
   /**
-   * Returns whether a log holds at most a tombstone, as it does after its partition has moved away.
-   * Blocks.
+   * Returns whether a log is empty or holds only a tombstone, the record that marks it as erased.
+   * That is the case after its partition has moved to another node. Blocks.
    */
   private static boolean isErased(WalStore wal, String id) {
     List<EventRecord> first = new ArrayList<>();

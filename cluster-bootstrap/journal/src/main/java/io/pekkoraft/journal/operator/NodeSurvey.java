@@ -36,7 +36,7 @@ final class NodeSurvey {
   /** The processes that have sent no report, although they may use the journal. */
   private final Set<String> missing = new ConcurrentSkipListSet<>();
 
-  /** The error of each process that has answered with an error instead of a report. */
+  /** The error text, by process, if a process has answered with an error instead of a report. */
   private final Map<String, String> errors = new ConcurrentSkipListMap<>();
 
   private NodeSurvey(RequestScope scope) {
@@ -90,7 +90,10 @@ final class NodeSurvey {
     return FieldTree.EMPTY;
   }
 
-  /** Returns the names of the Cluster's nodes that may use the journal, and have sent no report. */
+  /**
+   * Returns the names of the Cluster's nodes that have sent no report, although they may use the
+   * journal.
+   */
   CompletionStage<List<String>> missingClusterNodes() {
     Set<String> nodes = new TreeSet<>(ClusterAddresses.all(scope.system()));
     reports().forEach(report -> nodes.addAll(report.texts("cluster")));
@@ -156,7 +159,10 @@ final class NodeSurvey {
                     .map(it -> it.with("node", report.text("id"))));
   }
 
-  /** Returns the group's status from the member with the highest term, preferring the leader. */
+  /**
+   * Returns the group's status as reported by the member with the highest term. If several members
+   * have that term, the leader is preferred.
+   */
   private FieldTree view(String group) {
     return replicas(group)
         .max(
@@ -165,7 +171,10 @@ final class NodeSurvey {
         .orElse(FieldTree.EMPTY);
   }
 
-  /** Returns the members of a group that store its data; none if no member has answered. */
+  /**
+   * Returns the members of a group that store its data, which excludes witnesses. The list is empty
+   * if no member has answered.
+   */
   List<String> holders(String group) {
     FieldTree view = view(group);
     return view.texts("members").stream()
@@ -174,8 +183,8 @@ final class NodeSurvey {
   }
 
   /**
-   * Returns the nodes that host any of the journal's groups. Each may have stored any partition in
-   * the past.
+   * Returns the nodes that host any of the journal's groups. Partitions move, so each of these
+   * nodes may still have old data of any partition.
    */
   Set<String> allHolders() {
     Set<String> all = new TreeSet<>();

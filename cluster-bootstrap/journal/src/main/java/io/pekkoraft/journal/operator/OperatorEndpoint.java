@@ -35,9 +35,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends admin requests to other processes, and serves the requests that they send. Thread-safe.
  *
- * <p>Messages can be lost or duplicated, and a purge can take hours. So the sender resends a
- * request until it is answered. The receiver executes the request once, and answers each duplicate
- * with the result or with {@code WORKING}.
+ * <p>Messages can be lost or duplicated, and a request that removes erased data from disk can take
+ * hours. So the sender resends a request until it is answered. The receiver executes the request
+ * once, and answers each duplicate with the result, or with {@code WORKING} while there is no
+ * result yet.
  */
 public final class OperatorEndpoint implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorEndpoint.class);
@@ -105,7 +106,8 @@ public final class OperatorEndpoint implements Extension {
   }
 
   /**
-   * Asks a process, which may be this one. The stage fails with a {@link JournalAdminException}.
+   * Sends a request to a process, which may be this one, and returns the answer. The stage fails
+   * with a {@link JournalAdminException}.
    */
   public CompletionStage<FieldTree> ask(String process, FieldTree request, Duration timeout) {
     TimeLimit limit = TimeLimit.in(system, timeout);
@@ -151,8 +153,14 @@ public final class OperatorEndpoint implements Extension {
 
   private CompletionStage<FieldTree> carryOut(FieldTree request, TimeLimit limit) {
     OperatorRequests present = requests;
-    if (present == null && request.text("job").equals(OperatorJob.REPORT.name())) {
-      return completedFuture(FieldTree.EMPTY); // not an error: surveys also reach tool processes
+    if (present == null
+        && request
+            .text("job")
+            .equals(
+                OperatorJob.REPORT
+                    .name())) { // A NodeSurvey asks all connected processes, even those that do not
+                                // use the journal.
+      return completedFuture(FieldTree.EMPTY);
     }
     return present == null
         ? failedFuture(

@@ -4,7 +4,7 @@ import io.pekkoraft.journal.admin.JournalAdminException;
 import java.util.EnumSet;
 import java.util.stream.Stream;
 
-/** The kinds of requests. Their names are part of the wire format. */
+/** The kinds of admin requests to the journal. Their names are part of the wire format. */
 public enum OperatorJob {
   IDS,
   EVENTS,

@@ -10,7 +10,7 @@ import io.pekkoraft.message.Carried;
  */
 record OperatorMessage(String process, long number, Kind kind, FieldTree content)
     implements Carried {
-  /** The names are part of the wire format. */
+  /** The names of these constants are part of the wire format. */
   enum Kind {
     REQUEST,
     WORKING,
@@ -28,7 +28,7 @@ record OperatorMessage(String process, long number, Kind kind, FieldTree content
     return content.encode().length;
   }
 
-  /** Keeps stored data out of Pekko's log. */
+  /** Omits the content, so that the data of entities does not appear in Pekko's log output. */
   @Override
   public String toString() {
     return "OperatorMessage[" + process + ", " + number + ", " + kind + "]";

@@ -7,10 +7,11 @@ import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.transport.Transport;
 
-/** Writes an {@link OperatorMessage} as a frame with the magic {@code 'j'}. */
+/** Writes an {@link OperatorMessage} as a frame whose magic byte is {@code 'j'}. */
 public final class OperatorMessageSerializer extends FrameSerializer {
   /**
-   * The maximum size of the content. It leaves room in the frame for the message's other fields.
+   * The maximum size of a message's encoded content. It leaves room in the frame for the message's
+   * other fields.
    */
   private static final int CONTENT_BYTES = Transport.MAX_BYTES - (64 << 10);
 

@@ -5,7 +5,7 @@ import io.pekkoraft.journal.group.ShardedEntities;
 import java.util.HashSet;
 import java.util.concurrent.CompletionStage;
 
-/** Hands each request to the class that carries it out. */
+/** Hands each admin request to the class that carries it out. */
 final class OperatorRequests {
   private final JournalGroup journal;
   private final OperatorEndpoint endpoint;

@@ -28,18 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses, resumes, skips or resets a projection. Each operation writes a new revision of the stored
- * offset, which fences any instance that is still running with the old revision.
+ * Pauses or resumes a projection, skips its failing event, or resets its offset. Each operation
+ * writes a new revision of the stored offset, so an instance that still runs with the old revision
+ * can no longer store offsets.
  *
  * <p>The node that runs the projection stops it for the change, so that the change takes effect at
  * once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is
- * sent to every node that runs the projection, and succeeds only when the handler has stopped on
- * all members and all nodes of the Cluster.
+ * sent to every node that runs the projection, and succeeds only when all members of the journal
+ * and all nodes of the Cluster confirm that the projection's handler is not running there.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
 
-  /** How long a change other than a pause waits for the handler. */
+  /**
+   * How long a change other than a pause waits for the projection's handler to finish its current
+   * work.
+   */
   private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(3);
 
   private final RequestScope scope;
@@ -254,8 +258,8 @@ final class ProjectionChange {
   }
 
   /**
-   * Returns the offset after the whole stored event. If an event adapter splits a stored event into
-   * several envelopes, only the last envelope has that offset.
+   * Returns the offset after the whole stored event. An event adapter may split a stored event into
+   * several envelopes, and only the last of them has that offset. The skip must pass all of them.
    */
   private static Object afterAllParts(Object offset, long stamp) {
     boolean isOfEvent =

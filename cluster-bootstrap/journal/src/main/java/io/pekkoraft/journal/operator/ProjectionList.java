@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Lists the projections, from their stored offsets and the nodes' reports. */
+/** Lists the projections that have a stored offset, or that a node reports as running. */
 record ProjectionList(RequestScope scope) {
   private static final int READS_AT_ONCE = 32;
 

@@ -36,7 +36,10 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
     return Completions.of(system()).executor();
   }
 
-  /** Wraps a read-only first step, so that its failure reports that nothing was changed. */
+  /**
+   * Wraps the read-only first step of a request. If the step fails, the exception tells the caller
+   * that nothing was changed.
+   */
   static <T> CompletionStage<T> beforeChange(CompletionStage<T> step) {
     return step.exceptionallyCompose(
         failure ->
@@ -57,8 +60,8 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
   }
 
   /**
-   * Collects a stream. The result completes on the system's dispatcher, so that callbacks do not
-   * run on the JVM's common pool.
+   * Runs a stream and collects its elements. The result completes on the system's dispatcher, so
+   * that callbacks do not run on the JVM's common pool.
    */
   <T> CompletionStage<List<T>> run(Source<T, ?> source) {
     return source

@@ -19,22 +19,29 @@ import org.apache.pekko.serialization.jackson.JacksonSerializer;
 /**
  * The JSON text of a value that one of Pekko's Jackson serializers has written. The bytes are
  * converted directly, because deserializing them into the application's class would drop unknown
- * fields and change numbers. Jackson is optional, so only this class uses it.
+ * fields and change numbers. Jackson is an optional dependency, so no other class here refers to
+ * it.
  *
  * @param isWhole false if the text is only the beginning of the value
  */
 record StoredJson(String text, boolean isWhole) {
   private static final short GZIP_MAGIC = 0x1f8b;
 
-  /** Pekko writes this number and the expanded length before an LZ4 block. */
+  /** Before an LZ4 block, Pekko writes this number and then the block's uncompressed length. */
   private static final int LZ4_MAGIC = 0x87d96df6;
 
-  /** Larger LZ4 blocks are not shown, because a block can be expanded only as a whole. */
+  /**
+   * A value is not shown if its LZ4 block expands to more bytes than this, because a block can be
+   * decompressed only as a whole.
+   */
   private static final int LARGEST_LZ4_BLOCK = 8 << 20;
 
   private static final int MAX_BYTES_PER_CHAR = 4;
 
-  /** Returns an empty result if the serializer is of another kind, or the bytes are malformed. */
+  /**
+   * Returns an empty result if the serializer is not one of Pekko's Jackson serializers, or the
+   * bytes are malformed.
+   */
   static Optional<StoredJson> read(Serializer serializer, byte[] stored, int maxChars) {
     if (!(serializer instanceof JacksonSerializer jackson)) {
       return Optional.empty();

@@ -39,7 +39,10 @@ record StoredOffset(long revision, boolean isPaused, @Nullable SerializedValue o
     return new StoredOffset(revision, isPaused, other);
   }
 
-  /** Stores this value as the next revision. Fails after a concurrent change. */
+  /**
+   * Stores this value as the next revision. Fails if the stored offset has changed since it was
+   * read.
+   */
   CompletionStage<Void> write(RequestScope scope, ProjectionName name) {
     String id = name.persistenceId();
     JournalClient client = scope.client(id);

@@ -27,7 +27,10 @@ record TimeLimit(ActorSystem<?> system, long endNanos) {
     return Duration.ofNanos(Math.max(0, endNanos - TimeAndChance.of(system).monotonicNanos()));
   }
 
-  /** Returns the remaining time, minus a margin for reporting a failure. */
+  /**
+   * Returns the remaining time, minus a margin that leaves time to report a failure before the
+   * deadline.
+   */
   Duration leftWithMargin() {
     Duration left = left();
     return left.minus(Collections.min(List.of(left.dividedBy(10), Duration.ofSeconds(10))));

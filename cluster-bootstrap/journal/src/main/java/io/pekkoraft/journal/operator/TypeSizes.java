@@ -14,11 +14,17 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Adds up the stored items by entity type, one page at a time to limit the load. */
+/**
+ * Counts the stored events, snapshots and durable states of each entity type, and their bytes. It
+ * reads one page at a time, to limit the load on the journal.
+ */
 final class TypeSizes {
   private static final int MAX_TYPES = 1000;
 
-  /** The name for all types beyond the limit. No real entity type contains a {@code |}. */
+  /**
+   * The name under which all types after the first {@link #MAX_TYPES} are counted together. No real
+   * entity type contains a {@code |}.
+   */
   private static final String OTHER = "|other";
 
   private static final class Sum {

@@ -25,12 +25,12 @@ final class ValueText {
 
   private ValueText() {}
 
-  /** Adds the fields of a {@code StoredItem} that describe its content. */
+  /** Adds the fields that describe the value, such as its size, type and text, to {@code item}. */
   static CompletionStage<FieldTree> addTo(
       FieldTree item, SerializedValue value, RequestScope scope) {
     FieldTree sized = item.with("bytes", value.bytes().length);
     return CompletableFuture.supplyAsync(() -> json(value, scope), scope.mayBlock())
-        .exceptionally(malformed -> Optional.empty()) // the serializer will say what is wrong
+        .exceptionally(malformed -> Optional.empty()) // withWhole reports the failure
         .thenComposeAsync(
             json ->
                 json.isPresent() && !json.get().isWhole()
@@ -47,7 +47,10 @@ final class ValueText {
         : Optional.empty();
   }
 
-  /** Does not deserialize the value, because a few compressed bytes can fill the heap. */
+  /**
+   * Shows only the beginning of a large value. The value is not deserialized, because even a small
+   * compressed value can expand enough to fill the heap.
+   */
   private static FieldTree withBeginning(FieldTree item, SerializedValue value, String text) {
     return item.with("type", value.manifest())
         .with("text", text)

@@ -28,12 +28,18 @@ public interface LocalReplica {
    */
   void join();
 
-  /** Sets whether this process's requests go to its own member. */
+  /**
+   * Sets whether this process sends its requests for the partition to its own member, rather than
+   * to a remote one.
+   */
   void useOwnMember(boolean uses);
 
-  /** Restricts this process's requests to the given epoch and its successors. */
+  /**
+   * Restricts this process's requests to the given epoch of the partition, or to an epoch that
+   * replaces it in a recovery or restore.
+   */
   void expectEpoch(long epoch);
 
-  /** Deletes the log and the store of the member, which has stopped. */
+  /** Deletes the member's log and store. The member must have stopped. */
   CompletionStage<Done> delete();
 }

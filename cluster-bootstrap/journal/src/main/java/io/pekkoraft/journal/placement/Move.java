@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * One change of a partition's replicas.
  *
  * @param partition the name of the partition's group
- * @param from the node that loses its replica; null if a missing replica is added
- * @param to the node that gets a replica; null if a surplus one is dropped
+ * @param from the node that loses its replica; null if the move only adds a missing replica
+ * @param to the node that gets a replica; null if the move only drops a surplus replica
  */
 public record Move(String partition, @Nullable NodeId from, @Nullable NodeId to) {
 

@@ -13,8 +13,8 @@ import java.util.Set;
 
 /**
  * The placement decisions of a partition's leader, as pure functions of the leader's status and the
- * {@link PlacementTable}. A {@link Move} is one change of the partition's replicas. There is no
- * other state, so a new leader can continue a move.
+ * {@link PlacementTable}. A {@link Move} is one change of the partition's replicas. The decisions
+ * depend on no other state, so a new leader can continue a move.
  */
 final class MoveRule {
   private MoveRule() {}
@@ -42,7 +42,8 @@ final class MoveRule {
 
   /**
    * Returns the nodes with a replica, including any that rejoined with an empty disk and cannot
-   * vote yet.
+   * vote yet. The target of a move is left out: it is marked {@code onlyLearns} until it is
+   * promoted.
    */
   private static List<NodeId> holders(Configuration members) {
     return members.members().stream()
@@ -54,21 +55,21 @@ final class MoveRule {
   /**
    * Returns the configuration that the leader should change to, which may be the current one.
    *
-   * @param ready the members that a {@link ReplicaCheck} has found ready; they matter only while
-   *     the partition moves
+   * @param ready the members that a {@link ReplicaCheck} has found ready; the set is used only
+   *     during a move of this partition
    */
   static Configuration next(PlacementTable table, RaftStatus leader, Set<NodeId> ready) {
     Configuration present = leader.configuration();
     Move move = table.moveOf(leader.group().group());
     if (present.isJoint() || !holders(present).equals(table.holders(move.partition()))) {
-      return present; // the move was planned for other members
+      return present; // the table is out of date, or a change is under way
     }
     int wanted = table.wantedReplicas();
     NodeId from = move.from();
     NodeId dropped = move.to() == null ? from : null;
     for (Member learner : present.learners()) {
       if (learner.onlyLearns() && !learner.id().equals(move.to())) {
-        return present.without(learner.id()); // the target of an abandoned move
+        return present.without(learner.id()); // it was the target of an abandoned move
       }
       boolean isReady = ready.contains(learner.id());
       if (isReady && learner.onlyLearns()) {
@@ -76,7 +77,7 @@ final class MoveRule {
       }
       boolean answers = progressOf(leader, learner.id()).isPresent();
       if (answers && !learner.onlyLearns() && !present.hasVoters(wanted)) {
-        return present.withVoter(learner); // completes an interrupted rejoin
+        return present.withVoter(learner); // it has rejoined, but was never promoted
       }
       if (isReady && dropped != null && !isSurplus(dropped, leader, ready, wanted)) {
         return present.withVoter(learner).without(dropped); // a standby replaces the voter
@@ -88,8 +89,8 @@ final class MoveRule {
   }
 
   /**
-   * Returns whether a replica can be dropped safely. This is checked here because the {@link
-   * Planner} knows only which nodes are up, not which replicas work.
+   * Returns whether a replica can be dropped safely. The partition's leader checks this, because
+   * the {@link Planner} knows only which nodes are up, not which replicas work.
    */
   private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
     Configuration members = leader.configuration();

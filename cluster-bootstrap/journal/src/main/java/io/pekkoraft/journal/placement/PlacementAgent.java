@@ -32,7 +32,10 @@ public final class PlacementAgent {
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** If the table is unreadable this long after startup, its group probably has no majority. */
+  /**
+   * If the table still cannot be read this long after startup, the placement group, which stores
+   * it, probably has no majority.
+   */
   private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessContext here;
@@ -172,7 +175,10 @@ public final class PlacementAgent {
     return next;
   }
 
-  /** Returns for how long the present move has not advanced; 0 unless this node plans the moves. */
+  /**
+   * Returns for how long the present move has not advanced. It is 0 unless this node leads the
+   * placement group, whose leader plans the moves.
+   */
   public Duration stalled() {
     return member.leadership() == null ? Duration.ZERO : Duration.ofNanos(stalledNanos);
   }
@@ -209,8 +215,8 @@ public final class PlacementAgent {
   /**
    * Returns the worst health among the replicas that this node should have.
    *
-   * @param hasKeptDisk whether the data directory can be trusted to hold all those replicas, so
-   *     that it can stand in for the table while the table is unavailable
+   * @param hasKeptDisk whether the data directory can be trusted to hold all those replicas. If so,
+   *     and the table cannot be read, the node assumes that it needs only the replicas on its disk
    */
   public CompletionStage<RaftHealth> health(boolean hasKeptDisk) {
     if (!configurationError.isEmpty()) {

@@ -14,10 +14,11 @@ import java.util.Arrays;
  * the whole table. The placement rules run outside the state machine, so members of different
  * releases cannot diverge.
  *
- * <p>This class behaves the same in every state machine version. The version that is active in this
- * group serves only as an upper limit for the version that the partitions may use. Every storage
- * node is a member of this group, and so supports that version. A partition can therefore never
- * move to a node that does not support the partition's version.
+ * <p>This class behaves the same in every state machine version. The version that is active in the
+ * placement group, which runs this state machine, serves only as an upper limit for the version
+ * that the partitions may use. A version becomes active only when all members support it, and every
+ * storage node is a member of the placement group. A partition can therefore never move to a node
+ * that does not support the partition's version.
  */
 public final class PlacementMachine implements SystemMachine {
   private final int allowedVersion;
@@ -70,8 +71,11 @@ public final class PlacementMachine implements SystemMachine {
           TableFormat.encode(
               TableFormat.decode(Arrays.copyOfRange(command, table.length, command.length)));
       return new byte[] {1};
-    } catch (IllegalArgumentException noTable) {
-      return new byte[] {0}; // also if the current table is only a prefix of the expected one
+    } catch (
+        IllegalArgumentException
+            noTable) { // Decoding also fails if the current table's bytes are only a prefix of the
+                       // expected table's.
+      return new byte[] {0};
     }
   }
 

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  * Chooses the next {@link Move} of a replica, as a pure function of the {@link PlacementTable} and
  * of the nodes that are up.
  *
- * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most, so the
- * sequence of moves terminates. The cost does not depend on which nodes are up, so a node failure
- * causes no move.
+ * <p>A placement has a {@link Cost}, and the rule proposes the move that lowers it most. Every move
+ * lowers the cost, so the moves cannot go on for ever. The cost does not depend on which nodes are
+ * up, so a node failure causes no move.
  */
 public final class PlacementRule {
 
@@ -68,7 +68,8 @@ public final class PlacementRule {
   }
 
   /**
-   * Whether the table lists all of these partitions, and none would move even if all nodes were up.
+   * Whether the table lists all the given partitions, and no replica would move even if all nodes
+   * were up.
    */
   public static boolean isSettled(PlacementTable table, List<String> partitions) {
     PlacementRule rule = new PlacementRule(table, table.nodes().keySet());
@@ -117,7 +118,10 @@ public final class PlacementRule {
     return moves.stream();
   }
 
-  /** Whether the move can be made, and improves the placement. A finished move is not useful. */
+  /**
+   * Whether the move can be made, and improves the placement. Returns false for a move that has
+   * already been made.
+   */
   boolean isUseful(Move move) {
     return isPossible(move) && Cost.ORDER.compare(changeOfCost(move), Cost.NONE) < 0;
   }
@@ -128,7 +132,7 @@ public final class PlacementRule {
     NodeId to = move.to();
     boolean hasMajority = 2 * countUp(holders) > holders.size();
     // Do not move a partition while one of its nodes is not registered in the table. That node's
-    // zone is unknown, and it may not have placement turned on.
+    // zone is unknown, and placement might be turned off in its configuration.
     if (!hasMajority
         || !table.nodes().keySet().containsAll(holders)
         || (from != null && !holders.contains(from))) {

@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage nodes, the last reported location of each partition, and the current move. The table
- * is not authoritative: each partition's own log determines its members. Immutable.
+ * The storage nodes, the last reported location of each partition, and the current {@link Move} of
+ * a replica. The table is not authoritative: each partition's own log determines its members.
+ * Immutable.
  *
  * @param partitions the replicas of each partition, by group name; a partition is missing until its
  *     leader has reported them
@@ -48,8 +49,8 @@ public record PlacementTable(
   }
 
   /**
-   * Returns the highest replica count that any node has configured, so that replicas are dropped
-   * only when all nodes agree.
+   * Returns the highest replica count that any node has configured, not counting retired nodes.
+   * Replicas are thus dropped only when all nodes have the lower count.
    */
   public int wantedReplicas() {
     return nodes.values().stream()
@@ -60,15 +61,15 @@ public record PlacementTable(
   }
 
   /**
-   * Returns the nodes that have a replica; empty if the partition's leader has not reported them
-   * yet.
+   * Returns the nodes that have a replica of the partition; empty if the partition's leader has not
+   * reported them yet.
    */
   public List<NodeId> holders(String partition) {
     Replicas replicas = partitions.get(partition);
     return replicas == null ? List.of() : replicas.holders();
   }
 
-  /** Whether the node has a replica of the partition, or is the target of its move. */
+  /** Whether the node has a replica of the partition, or is getting one by the current move. */
   public boolean hasOrGets(NodeId id, String partition) {
     return holders(partition).contains(id) || id.equals(moveOf(partition).to());
   }
@@ -114,7 +115,8 @@ public record PlacementTable(
   }
 
   /**
-   * Returns a copy in which a node is retired or reinstated.
+   * Returns a copy in which a node is retired, or is no longer retired. The replicas of a retired
+   * node are moved to other nodes.
    *
    * @throws IllegalArgumentException if there is no such storage node
    * @throws IllegalStateException if too few nodes would remain
@@ -128,7 +130,8 @@ public record PlacementTable(
     if (isRetired(id) == retired) {
       return this;
     }
-    // A node that has replicas may have died before it could register.
+    // The node may be missing from the table although it has replicas, if it died before it could
+    // register.
     StorageNode node = nodes.getOrDefault(id, new StorageNode("", 1, false));
     PlacementTable next = withNode(id, node.retired(retired));
     List<NodeId> staying =

@@ -32,13 +32,19 @@ final class Planner {
   private final long term;
   private final Map<NodeId, Long> answeredNanos = new HashMap<>();
 
-  /** Partitions whose moves failed to start. Other partitions are tried first. */
+  /**
+   * Partitions whose move was abandoned because its target did not join or respond. Other
+   * partitions are tried first.
+   */
   private final Set<String> postponed = new HashSet<>();
 
   /** Moves that stalled, identified by partition and target. Other moves are tried first. */
   private final Set<Move> stuck = new HashSet<>();
 
-  /** The targets of abandoned moves. A node leaves this set when a move to it succeeds. */
+  /**
+   * The targets of abandoned moves. Other targets are preferred. A node leaves this set when a move
+   * to it succeeds.
+   */
   private final Set<NodeId> avoided = new HashSet<>();
 
   /**
@@ -54,7 +60,10 @@ final class Planner {
   private long answersSinceNanos;
   private int givenUp;
 
-  /** The last input for which there was nothing to do; the search is not repeated for it. */
+  /**
+   * The last input for which no move was found. The search for a move is not repeated for the same
+   * input.
+   */
   private @Nullable Input idle;
 
   private record Input(PlacementTable table, Set<NodeId> answering) {}
@@ -138,7 +147,10 @@ final class Planner {
     return table.withMove(other);
   }
 
-  /** A cheap filter that avoids evaluating every possible move in each round. */
+  /**
+   * Returns false if the move cannot be a repair. This cheap test avoids computing the cost of
+   * every possible move in each round.
+   */
   private static boolean mayRepair(PlacementTable table, Move move) {
     return move.from() == null || table.isRetired(move.from());
   }
@@ -179,14 +191,14 @@ final class Planner {
     }
     answersSinceNanos = nowNanos;
     if (best == null || now.snapshotBytes() > best.snapshotBytes()) {
-      best = now; // a transfer begins
+      best = now; // the first report, or a snapshot transfer has begun
     } else if (now.snapshotBytes() < best.snapshotBytes() || now.entries() < best.entries()) {
       best = now;
       waitsSinceNanos = nowNanos;
     }
   }
 
-  /** Returns for how long the present move has not advanced, or 0 if there is none. */
+  /** Returns for how long the present move has not advanced, or 0 if there is no move. */
   long stalledNanos(long nowNanos) {
     return watched == null ? 0 : nowNanos - waitsSinceNanos;
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the leader of a partition whether this node has been removed from the group. */
+/** Asks the leader of a partition whether this node has been removed from the partition's group. */
 record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -45,9 +45,9 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   }
 
   /**
-   * Returns whether the leader's status shows that this node was removed. A leader of another epoch
-   * is not trusted, because it may lack this node's data. A leader of an earlier term is not
-   * trusted either, because it may not know that this node was added.
+   * Returns whether the leader's status shows that this node was removed. If this node has a log,
+   * it does not trust a leader of another epoch, which may lack this node's data. Nor does it trust
+   * a leader of an earlier term, which may not know that this node was added.
    */
   static boolean excludes(RaftStatus leader, RaftStatus own, boolean hasLog) {
     boolean isSameEpoch = leader.group().equals(own.group());
@@ -58,8 +58,8 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   }
 
   /**
-   * Requests a no-op membership change, which writes nothing and succeeds once the configuration is
-   * committed.
+   * Finds out whether the leader's configuration is committed, by requesting a change to the same
+   * configuration. Such a change writes nothing, and succeeds once the configuration is committed.
    */
   private CompletionStage<Boolean> isCommitted(String address, RaftStatus leader) {
     Configuration members = leader.configuration();

@@ -44,7 +44,10 @@ final class ReplicaKeeper {
   private int roundsNotReady;
   private int roundsReplaced;
 
-  /** False if this node should have no replica, or if the replica is still moving in or out. */
+  /**
+   * False if this node should have no replica, or if the replica is still moving to this node or
+   * has moved away.
+   */
   private volatile boolean isHolder = true;
 
   private volatile String whyForeign = "";
@@ -140,13 +143,16 @@ final class ReplicaKeeper {
       }
       return done();
     }
-    if (member.isStopped()) {
-      replica.join(); // deleting the replica has failed, and the partition may need it after all
+    if (member
+        .isStopped()) { // Deleting the replica has failed. Restart the member, because the
+                        // partition may need it again.
+      replica.join();
       return done();
     }
     if (isForeign(table, own.group())) {
       replica.useOwnMember(false);
-      // If only this partition was recovered, its new leader tells the old members to rejoin.
+      // If only this partition was recovered, its new leader tells the old members to rejoin. Wait
+      // some rounds for that before stopping the member.
       long epoch = Objects.requireNonNull(table.partitions().get(name())).epoch();
       boolean mayRejoin = GroupIdentity.replaces(epoch, own.group().incarnation());
       return mayRejoin && ++roundsReplaced < ROUNDS_UNTIL_CHECK
@@ -186,8 +192,8 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Returns whether the table lists another epoch of this partition, and the local epoch is not its
-   * successor.
+   * Returns whether the local replica belongs to a group that the journal does not use. That is the
+   * case if the local epoch is neither the epoch in the table nor a successor of it.
    */
   private boolean isForeign(PlacementTable table, GroupIdentity own) {
     Replicas known = table.partitions().get(name());
@@ -198,8 +204,8 @@ final class ReplicaKeeper {
 
   /**
    * Returns the partition's epoch according to the table. After a restore under another cluster
-   * name, the table keeps the original cluster's epoch until the partition's leader reports. This
-   * method then translates that epoch into the epoch of the restored copy.
+   * name, the table keeps the original cluster's epoch until the partition's leader reports the new
+   * one. Until then, this method translates the original epoch into the epoch of the restored copy.
    */
   private static long epochOf(Replicas known, String cluster, long own) {
     long ofCopy = GroupIdentity.copiedTo(cluster, known.epoch());
@@ -233,9 +239,10 @@ final class ReplicaKeeper {
   }
 
   /**
-   * Returns the replica's health. A replica that is moving in or out counts as healthy.
+   * Returns the replica's health. A replica that is moving to or from this node counts as healthy.
    *
-   * @param trustsDisk whether to assume that a node without a replica needs none
+   * @param trustsDisk whether to report good health if this node has no replica, on the assumption
+   *     that it should have none
    */
   CompletionStage<RaftHealth> health(boolean trustsDisk) {
     return status()

@@ -52,8 +52,8 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
   /**
    * Applies an idempotent change to the present table, and tries again until the timeout.
    *
-   * @return a stage with the new table. It fails with what {@code change} throws, or with a {@link
-   *     TimeoutException}
+   * @return a stage with the new table. It fails with the exception that {@code change} throws, or
+   *     with a {@link TimeoutException}
    */
   public CompletionStage<PlacementTable> update(
       UnaryOperator<PlacementTable> change, Duration timeout) {

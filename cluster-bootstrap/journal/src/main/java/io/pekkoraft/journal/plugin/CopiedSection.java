@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a plug-in's configuration section. With other persistence plug-ins, users separate data by
- * copying a section and changing its storage location. An actor system has only one replicated
- * journal, so a copied section would silently share its data with the original.
+ * Checks a plug-in's configuration section. With other persistence plug-ins, users keep two sets of
+ * data apart by copying the plug-in's section and changing the storage location in the copy. An
+ * actor system has only one replicated journal, so a copied section would silently share its data
+ * with the original.
  */
 public final class CopiedSection {
   private static final Logger LOG = LoggerFactory.getLogger(CopiedSection.class);
@@ -46,8 +47,8 @@ public final class CopiedSection {
     List<String> keys = ConfigUtil.splitPath(path);
     if (keys.size() > 1) {
       String parent = ConfigUtil.joinPath(keys.subList(0, keys.size() - 1));
-      // Check the parent only if it is a copy of the journal's section. Any other section may
-      // have unrelated keys with the same names.
+      // Check the enclosing section only if it is a copy of the journal's section, which the key
+      // commands-in-flight shows. Any other section may have unrelated keys with the same names.
       if (all.hasPath(parent + ".commands-in-flight")) {
         changes(journal, all.getConfig(parent), parent).forEach(changed::putIfAbsent);
       }
@@ -56,12 +57,13 @@ public final class CopiedSection {
       return Optional.of(
           OperatorException.configuration(
               ("the plugin '%s' cannot be used, because %s names a different group than %s.group."
-                   + " An actor system has one replicated journal. Remove that setting, and keep"
-                   + " the data apart by its persistence ids and tags.")
+                      + " An actor system has one replicated journal. Remove that setting, and keep"
+                      + " the data apart by its persistence ids and tags.")
                   .formatted(path, changed.get(GROUP), JOURNAL)));
     }
     if (!all.hasPath(path)) {
-      // Pekko passes only the plug-in's own section, so its parent cannot be checked.
+      // The plug-in is not in the system's configuration. Pekko passes only the plug-in's own
+      // section, so the enclosing section cannot be checked.
       LOG.warn(
           "The plugin '{}' is configured at run time. It shares the data and the settings of {},"
               + " even if its configuration names another group.",

@@ -21,15 +21,17 @@ import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 
 /**
  * Replies to an entity's write on the thread that learns the result, which is usually a member's
- * thread. Replying through Pekko's journal actor would also have to wake the plug-in's thread.
+ * thread. A reply through Pekko's journal actor would be slower, because it would first have to
+ * wake that actor's thread.
  *
  * <p>Sending a reply runs code of the entity's mailbox and dispatcher. If that code could block, or
  * could come from the application, Pekko's journal actor has to reply instead. The same holds if
- * the application has turned on the circuit breaker or the global order of replies.
+ * the application has turned on the circuit breaker or {@code write-response-global-order}.
  *
- * <p>A classic entity matches replies by their order, and sends its next request as soon as the
- * first reply arrives. All replies to a request are therefore sent under one lock, so that the
- * replies to the next request cannot overtake them.
+ * <p>One request gets several replies. A classic persistent actor matches replies to events by
+ * their order, and sends its next request as soon as the first reply arrives. All replies to a
+ * request are therefore sent under one lock, so that the replies to the next request cannot
+ * overtake them.
  */
 final class DirectReplies {
   /**

@@ -22,7 +22,7 @@ public final class EventConversion {
   }
 
   /**
-   * @param nowMillis the timestamp of an event that has none yet
+   * @param nowMillis the timestamp to store if the event has none yet
    */
   public CompletableFuture<EntityEvent> toStored(PersistentRepr event, long nowMillis) {
     Object payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
@@ -47,7 +47,10 @@ public final class EventConversion {
         : List.of();
   }
 
-  /** As in other journals, the returned payload is not wrapped in {@code Tagged}. */
+  /**
+   * Converts a stored event back. As in other journals, the returned payload is not wrapped in
+   * {@code Tagged}.
+   */
   public CompletableFuture<PersistentRepr> toPersistent(String persistenceId, EntityEvent stored) {
     CompletableFuture<PersistentRepr> event =
         payloads

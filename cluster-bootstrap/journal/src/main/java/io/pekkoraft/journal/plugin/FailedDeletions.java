@@ -9,7 +9,8 @@ import java.util.Set;
  * <p>A {@code DurableStateBehavior} assumes that its deletion at revision n has succeeded, and
  * writes revision n + 1 next. If another instance of the entity has stored revision n instead, the
  * write of n + 1 would overwrite that instance's state. Pekko does not say which instance is
- * writing, so this node refuses revision n + 1 for all instances.
+ * writing, so after a failed deletion at revision n, this node refuses revision n + 1 from every
+ * instance of that entity.
  */
 final class FailedDeletions {
   /** The maximum number of remembered deletions. The oldest are forgotten first. */

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Joins the atomic writes of one request into as few journal writes as the size limit allows. An
- * actor that uses {@code persistAsync} sends many atomic writes, and each would otherwise cost a
- * round trip.
+ * Joins the atomic writes of one Pekko request into as few writes to the replicated journal as the
+ * size limit allows. An actor that uses {@code persistAsync} sends many atomic writes, and each
+ * would otherwise cost a round trip.
  */
 final class JoinedWrites {
   private record Write(String id, long follows, List<EntityEvent> events) {}
@@ -81,7 +81,8 @@ final class JoinedWrites {
   }
 
   /**
-   * Sends each write after the previous one is stored, so that a failure leaves no gap.
+   * Sends each write after the previous one is stored, so that a failure leaves no gap in the
+   * sequence numbers.
    *
    * @param allSent runs when the last write has been passed to the client
    * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}

@@ -9,9 +9,10 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the details of a recovery's snapshot load from the snapshot store to the journal plug-in.
- * {@link PagedReplay} needs the selection criteria to decide whether it may skip deleted events.
- * The epoch shows whether the journal was restored between the load and the replay. Thread-safe.
+ * Remembers how a recovering entity has loaded its snapshot. The snapshot store records this, and
+ * the journal plug-in reads it. {@link PagedReplay} needs the selection criteria to decide whether
+ * it may skip deleted events. The epoch shows whether the journal was restored between the load and
+ * the replay. Thread-safe.
  */
 final class LoadedSnapshots implements Extension {
   /**
@@ -57,15 +58,15 @@ final class LoadedSnapshots implements Extension {
     }
   }
 
-  /** Returns whether the latest load of this snapshot happened in a different epoch. */
+  /** Returns whether this snapshot was last loaded in an epoch other than the present one. */
   synchronized boolean isOutdated(String id, long sequenceNr, long presentEpoch) {
     Recoveries waiting = loads.get(new Load(id, sequenceNr));
     return waiting != null && waiting.epoch() != 0 && waiting.epoch() != presentEpoch;
   }
 
   /**
-   * Removes a load and returns its criteria, or null if the recovery did not use this journal's
-   * snapshot store.
+   * Forgets one load of the snapshot. Returns its selection criteria, or null if the recovery did
+   * not use this journal's snapshot store.
    */
   synchronized @Nullable SnapshotCriteria take(String id, long sequenceNr) {
     Load load = new Load(id, sequenceNr);

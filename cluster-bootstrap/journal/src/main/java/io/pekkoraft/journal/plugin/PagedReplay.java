@@ -20,18 +20,22 @@ import org.jspecify.annotations.Nullable;
  * no deadline for a replay, so the client's timeout applies to each page. The next page is read
  * while the entity handles the current one, so at most two pages are in memory.
  *
- * <p>Deleted events are skipped. But the replay fails if events that it needs are deleted during
- * the recovery, because the entity would otherwise recover a wrong state.
+ * <p>Events that were deleted before the recovery are skipped. But the replay fails if events that
+ * it needs are deleted during the recovery, because the entity would otherwise recover a wrong
+ * state.
  *
  * <p>A recovery loads the snapshot first, and then makes this process the only writer of the
- * persistence id. Until then, another instance of the entity can still delete events. Becoming the
- * writer before the snapshot is loaded would prevent that, but would cost a second log entry for
- * each recovery.
+ * persistence id. Between these two steps, another instance of the entity can still delete events.
+ * Becoming the writer before the snapshot is loaded would prevent that, but would cost a second log
+ * entry for each recovery.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;
 
-  /** Keeps a replay from running ahead of its entity. One thread at a time calls it. */
+  /**
+   * Keeps a replay from delivering events faster than its entity handles them. One thread at a time
+   * calls it.
+   */
   interface Pace {
     Pace UNLIMITED =
         new Pace() {
@@ -129,7 +133,7 @@ final class PagedReplay {
     boolean isComplete =
         !page.items().isEmpty() && page.items().get(0).event().sequenceNr() == from;
     if (!isComplete && !isFirst) {
-      throw overtaken(); // this event still existed when the previous page was read
+      throw overtaken(); // event number "from" was deleted after the previous page was read
     }
     if (isComplete || snapshots == null) {
       return CompletableFuture.completedFuture(null);

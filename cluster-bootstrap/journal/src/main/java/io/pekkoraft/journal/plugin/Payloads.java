@@ -24,11 +24,11 @@ import scala.util.Failure;
 import scala.util.Try;
 
 /**
- * Serializes with the serializers that the application has configured. An ordinary serializer runs
- * on the caller's thread, so its result is complete at once. No thread waits for an {@link
- * AsyncSerializer}.
+ * Serializes and deserializes payloads with the serializers that the application has configured. An
+ * ordinary serializer runs on the caller's thread, so the returned future is already complete. No
+ * thread waits for an {@link AsyncSerializer}.
  *
- * <p>A result fails with whatever the serializer throws, or with a {@link JournalRequestException}
+ * <p>A future fails with whatever the serializer throws, or with a {@link JournalRequestException}
  * if an asynchronous serializer does not finish within the request timeout.
  */
 public final class Payloads {

@@ -14,9 +14,9 @@ import org.apache.pekko.pattern.Patterns;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Tracks the actors whose replay is about to begin, so that replays can apply backpressure. Pekko
- * does not tell the plug-in which actor a replay is for, and puts all events into that actor's
- * mailbox without waiting. Thread-safe.
+ * Tracks the actors whose replay is about to begin, so that replays can apply backpressure. Pekko's
+ * replay call does not tell the plug-in which actor the replay is for, and Pekko puts all events
+ * into that actor's mailbox without waiting. Thread-safe.
  */
 final class RecoveringActors {
   /**
@@ -61,9 +61,9 @@ final class RecoveringActors {
   }
 
   /**
-   * Delays each page until the actor has handled the previous one. While a page waits, one of its
-   * events is delivered now and then, because Pekko fails a recovery that receives no event within
-   * {@code recovery-event-timeout}.
+   * Delays each page until the actor has handled the previous one. While a page is delayed, one of
+   * its events is still delivered now and then, because Pekko fails a recovery that receives no
+   * event within {@code recovery-event-timeout}.
    */
   private final class ActorPace implements PagedReplay.Pace {
     private final ActorRef actor;

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the epoch in which each persistent actor has recovered. An actor that keeps running
  * during a restore may have applied events that the journal has lost, so it must not write again.
- * The journal's group cannot enforce this alone, because it fences whole processes and not single
- * actors. It would accept the actor's writes as soon as another actor in the same process had
- * recovered the same id. Thread-safe.
+ * The journal's group cannot enforce this alone, because it checks only which process writes a
+ * persistence id, and not which actor. It would accept the actor's writes as soon as another actor
+ * in the same process had recovered the same id. Thread-safe.
  */
 final class RecoveryEpochs implements Extension {
   private static final ExtensionId<RecoveryEpochs> ID =
@@ -43,7 +43,10 @@ final class RecoveryEpochs implements Extension {
     recoveries.put(actor, new Recovery(id, epoch));
   }
 
-  /** Lets an actor without events go on in the present epoch, because it has lost nothing. */
+  /**
+   * Called when an actor writes its first event. Such an actor may continue in the present epoch,
+   * because it had no events that a restore could have lost.
+   */
   synchronized void beginsHistory(@Nullable ActorRef actor, String id, long epoch) {
     if (actor != null && isOutdated(actor, id, epoch)) {
       recovered(actor, id, epoch);

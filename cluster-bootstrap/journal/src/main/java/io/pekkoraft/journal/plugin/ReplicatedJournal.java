@@ -40,8 +40,9 @@ import scala.util.control.NonFatal;
  * The journal plug-in {@code pekko-raft.journal.events}.
  *
  * <p>An atomic write is <em>rejected</em> only if its events cannot be serialized or are too large.
- * A write that the group refuses is a <em>failure</em>, which stops the entity. A rejection would
- * let a classic persistent actor continue although it has been fenced.
+ * A write that the group refuses is a <em>failure</em>, which stops the entity. Reporting it as a
+ * rejection would let a classic persistent actor continue, even if another instance has taken over
+ * its persistence id.
  */
 public final class ReplicatedJournal extends AsyncWriteJournal {
   private final ActorSystem<?> system;
@@ -88,7 +89,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.refusal = CopiedSection.refusal(classic, config, path);
   }
 
-  /** Looks up the clients for each request, so that a configuration error reaches the entity. */
+  /**
+   * Returns the journal's clients. They are looked up for each request rather than in the
+   * constructor, so that a configuration error fails the entity's request.
+   */
   private JournalClients clients() {
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -122,7 +126,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       replies.rejected(asked, byAdapter);
       return;
     }
-    if (adapted.isEmpty()) { // The request contains only deferred handlers.
+    if (adapted.isEmpty()) { // The request has only defer() calls, and no events.
       replies.written(asked, List.of());
       return;
     }
@@ -157,7 +161,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     }
   }
 
-  /** An atomic write, whose events are being serialized. */
+  /** An atomic write, and the futures of its serialized events. */
   private record Accepted(AtomicWrite write, List<CompletableFuture<EntityEvent>> events) {}
 
   @Override
@@ -250,9 +254,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    * Returns the highest sequence number, and makes this process the only writer of the id. Pekko
    * calls this in every recovery.
    *
-   * @param ofSnapshot the sequence number of the entity's snapshot. It can be the number of a
-   *     rejected event, and so exceed the highest stored number. The entity then continues from the
-   *     snapshot's number
+   * @param ofSnapshot the sequence number of the entity's snapshot. It can exceed the highest
+   *     stored number, if the entity saved the snapshot after a rejected event. The entity then
+   *     continues from the snapshot's number
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {
