@@ -39,7 +39,8 @@ public final class ProcessMeters {
     Duration every = BackupSchedule.Settings.of(system.settings().config()).every();
     if (!every.isZero()) {
       Gauge.builder("pekko.raft.backup.age", BackupAge.of(system)::seconds)
-          .description("Age of the last scheduled backup; NaN where another process writes them")
+          .description(
+              "Age of the last scheduled backup; NaN if another process writes the backups")
           .tag(RaftMetrics.CLUSTER, cluster)
           .baseUnit("seconds")
           .register(registry);
@@ -60,12 +61,15 @@ public final class ProcessMeters {
   private static void fetchedBackups(
       FetchedBackups backups, Duration interval, String cluster, MeterRegistry registry) {
     Gauge.builder("pekko.raft.backup.fetched.age", backups::ageSeconds)
-        .description("Age of the last set that raft backup fetched; NaN if this node knows none")
+        .description(
+            "Age of the last backup set that the command raft backup fetched; NaN if this node"
+                + " knows none")
         .tag(RaftMetrics.CLUSTER, cluster)
         .baseUnit("seconds")
         .register(registry);
     Gauge.builder("pekko.raft.backup.fetched.awaited", backups::awaitedSeconds)
-        .description("How long this member has waited for a first fetched set; NaN after that")
+        .description(
+            "How long this member has waited for a first fetched backup set; NaN after that")
         .tag(RaftMetrics.CLUSTER, cluster)
         .baseUnit("seconds")
         .register(registry);
@@ -83,7 +87,7 @@ public final class ProcessMeters {
         .tags(tags)
         .register(registry);
     Gauge.builder("pekko.raft.disk.needed", () -> disk.recent().neededBytes())
-        .description("With less free space than this, the disk is low")
+        .description("With less free space than this, the disk is low on space")
         .baseUnit("bytes")
         .tags(tags)
         .register(registry);
@@ -92,7 +96,7 @@ public final class ProcessMeters {
   private static void downing(DowningStatus status, String cluster, MeterRegistry registry) {
     for (NodeAgent.State state : NodeAgent.State.values()) {
       Gauge.builder("pekko.raft.downing.state", () -> status.state() == state ? 1 : 0)
-          .description("1 for the present state of this Cluster node's entities and singletons")
+          .description("1 if this Cluster node's entities and singletons are in the tagged state")
           .tag("state", state.name().toLowerCase(Locale.ROOT))
           .tag(RaftMetrics.CLUSTER, cluster)
           .register(registry);
@@ -106,7 +110,9 @@ public final class ProcessMeters {
         .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     FunctionCounter.builder("pekko.raft.downing.stops", status, DowningStatus::stops)
-        .description("How often a pause lasted until the entities and singletons were stopped")
+        .description(
+            "How often a pause without a lease lasted until the entities and singletons were"
+                + " stopped")
         .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     for (Expulsion.Cause cause : Expulsion.Cause.values()) {

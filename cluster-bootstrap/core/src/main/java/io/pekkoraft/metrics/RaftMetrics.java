@@ -77,8 +77,9 @@ public final class RaftMetrics {
 
   /**
    * The groups that {@link PekkoRaft#group} has returned at least once since their member last
-   * started. Only these groups count as deleted when it no longer returns them, because a member
-   * can start shortly before {@code PekkoRaft} knows its group.
+   * started. If that method does not return a group, the group counts as deleted only if it is in
+   * this set. Any other group may just be starting, because a member can start shortly before
+   * {@code PekkoRaft} knows its group.
    */
   private final Set<String> hosted = new HashSet<>();
 

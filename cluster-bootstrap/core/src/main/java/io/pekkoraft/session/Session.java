@@ -11,14 +11,14 @@ import org.apache.pekko.annotation.DoNotInherit;
 /**
  * This process's session with the leader of the coordination group. It tracks which names the
  * process holds, and whether it may act under them now. A name identifies a singleton or a lease.
- * Both are built on this interface, and most applications should use {@code RaftSingleton} or
- * {@code RaftLease} instead. It is unrelated to {@link io.pekkoraft.api.RaftSession}, which
- * deduplicates commands.
+ * Most applications should use {@code RaftSingleton} or {@code RaftLease}, which are built on this
+ * interface. This session is unrelated to {@link io.pekkoraft.api.RaftSession}, which deduplicates
+ * commands.
  *
  * <p>Each actor system has one session for as long as it runs. The session is thread-safe, and no
  * method blocks. Callbacks are called one at a time, in the order of the events, so a callback that
- * blocks delays the later ones. Such a callback does not delay the returned stages, singletons or
- * the renewal of leases.
+ * blocks delays the later ones. Such a callback does not delay singletons, the renewal of leases,
+ * or the completion stages that these methods return.
  */
 @StableApi
 @DoNotInherit
@@ -136,8 +136,8 @@ public interface Session {
   /**
    * Releases a lease, including one whose acquisition had an unknown result.
    *
-   * @return a stage with true once this owner and session certainly do not hold the lease, or with
-   *     false if that is still unknown at the timeout
+   * @return a stage that completes with true once this owner certainly does not hold the lease in
+   *     this session, or with false if that is still unknown at the timeout
    */
   CompletionStage<Boolean> release(String name, String owner, Duration timeout);
 

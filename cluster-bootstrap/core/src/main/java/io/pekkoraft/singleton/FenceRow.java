@@ -14,10 +14,11 @@ import javax.sql.DataSource;
 /**
  * The database row that stores the greatest fencing token seen for a name.
  *
- * <p>If a transaction has written data, it locks the row just before it commits. So a successor's
- * update of the row either waits for that commit, or makes the commit fail. The row is not locked
- * at the start of the transaction, because a frozen instance could then block its successor, and a
- * rollback to a savepoint could release the lock.
+ * <p>If a transaction has written data, it locks the row just before it commits. So when a
+ * successor (an instance with a greater token) updates the row, the update either waits for that
+ * commit or makes the commit fail. The row is not locked at the start of the transaction, because a
+ * frozen instance could then block its successor, and a rollback to a savepoint could release the
+ * lock.
  */
 final class FenceRow {
   private static final int MAX_NAME_LENGTH = 255;
@@ -30,13 +31,13 @@ final class FenceRow {
   private static final String INSERT = "INSERT INTO pekko_raft_fence (token, name) VALUES (?, ?)";
 
   /**
-   * Updates the row only if the token is greater, because a needless update would make the current
-   * instance's repeatable-read transactions fail.
+   * Updates the row only if the new token is greater than the stored one, because a needless update
+   * would make the current instance's repeatable-read transactions fail.
    */
   private static final String RAISE =
       "UPDATE pekko_raft_fence SET token = ? WHERE name = ? AND token < ?";
 
-  /** SQL states of PostgreSQL and H2. */
+  /** The SQLSTATE codes with which PostgreSQL and H2 report a missing table. */
   private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
 
   private static final List<String> EXISTS = List.of("23505", "42P07", "42710", "42S01");
@@ -191,7 +192,10 @@ final class FenceRow {
     }
   }
 
-  /** Whether the transaction may have written through a large object, which H2 does not allow. */
+  /**
+   * Whether the transaction may have written through a Blob or Clob. Always false for H2, which
+   * does not allow such writes.
+   */
   boolean mayHaveWrittenLargeObject(Connection connection) throws SQLException {
     if (dialect != Dialect.POSTGRESQL) {
       return false;

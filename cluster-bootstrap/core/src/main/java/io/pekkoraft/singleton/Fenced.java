@@ -16,8 +16,9 @@ public final class Fenced {
   private Fenced() {}
 
   /**
-   * As {@link #dataSource(DataSource, String, FencingToken)} with the name {@code default}. Use it
-   * only if the schema has one singleton: two singletons with one name lock each other out.
+   * Calls {@link #dataSource(DataSource, String, FencingToken)} with the name {@code default}. Use
+   * it only if just one singleton writes to the database schema: two singletons with one name lock
+   * each other out.
    */
   public static DataSource dataSource(DataSource source, FencingToken token) throws SQLException {
     return dataSource(source, "default", token);
@@ -42,8 +43,9 @@ public final class Fenced {
 
   /**
    * Fences the database of an actor whose node is chosen by Pekko, such as a projection in a {@code
-   * ShardedDaemonProcess}. At each start the actor gets a token as in {@link #withToken}, and a
-   * data source as from {@link #dataSource(DataSource, String, FencingToken)}.
+   * ShardedDaemonProcess}. At each start the actor gets a new token, as with {@link #withToken}. It
+   * also gets a data source that checks this token, like the one from {@link
+   * #dataSource(DataSource, String, FencingToken)}.
    *
    * <p>The data source records the token before it hands out its first connection, so the actor's
    * start never waits for the database. When the database refuses the token, the actor fails with
@@ -63,9 +65,9 @@ public final class Fenced {
 
   /**
    * Gives an actor a new token from the coordination group at each start. The actor's messages wait
-   * until the token arrives. With {@code pekko-raft-cluster.conf}, a sharded entity, a daemon
-   * process or a singleton has a greater token than every instance that it replaces, however long
-   * the old instance was frozen.
+   * until the token arrives. If the configuration includes {@code pekko-raft-cluster.conf}, a
+   * sharded entity, a daemon process or a singleton has a greater token than every instance that it
+   * replaces, however long the old instance was frozen.
    *
    * @param factory creates the actor's behavior from the token
    */

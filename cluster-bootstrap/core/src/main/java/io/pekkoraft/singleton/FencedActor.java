@@ -32,9 +32,10 @@ import org.apache.pekko.japi.function.Function2;
  * </ul>
  *
  * <p>The database can still refuse the current instance's token in two cases: if node leases are
- * not in use, or if the clock from which tokens are derived is behind after the group was restored.
- * The instance then fails, and gets a greater token at its next start. A running instance never
- * changes its token, because the data that it has read may be stale.
+ * not in use, or if the coordination group was restored and the clock from which it derives tokens
+ * is now behind the earlier tokens. The instance then fails, and gets a greater token at its next
+ * start. A running instance never changes its token, because the data that it has read may be
+ * stale.
  */
 final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -42,7 +43,10 @@ final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
   /** Creates the application's behavior from a token and a callback for a refused token. */
   interface Factory<T> extends Function2<FencingToken, Consumer<SQLException>, Behavior<T>> {}
 
-  /** An internal message. It identifies its instance, because the mailbox outlives a restart. */
+  /**
+   * An internal message. It identifies the instance that it is meant for, because it can still be
+   * in the mailbox after the actor has restarted.
+   */
   private interface Notice extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     FencedActor<?> instance();
   }
@@ -103,7 +107,7 @@ final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
       var unused = context.scheduleOnce(RETRY_DELAY, self, new Ask(this));
       return Behaviors.same();
     }
-    if (!Downing.mayRun(context.getSystem())) { // not every actor has a gated mailbox
+    if (!Downing.mayRun(context.getSystem())) { // not every mailbox waits for the node lease
       var unused = context.scheduleOnce(RETRY_DELAY, self, drawn);
       return Behaviors.same();
     }

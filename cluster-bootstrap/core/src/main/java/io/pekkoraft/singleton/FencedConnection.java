@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a {@link FenceRow} before each commit of a connection. The statements, result sets, arrays
- * and metadata of the connection are proxies too, because the application could otherwise reach the
- * unfenced connection through them.
+ * Wraps a connection in a proxy that checks the fencing token in a {@link FenceRow} before each
+ * commit. The statements, result sets, arrays and metadata of the connection are proxies too,
+ * because the application could otherwise reach the unfenced connection through them.
  */
 final class FencedConnection {
   private static final List<Class<?>> WRAPPED =

@@ -30,7 +30,10 @@ final class InstanceActor {
 
   private InstanceActor() {}
 
-  /** Starts the instance as a child of its {@link Tenure} actor, and returns its mailbox. */
+  /**
+   * Starts the instance as a child of the {@link Tenure} actor that manages it, and returns the
+   * instance's mailbox.
+   */
   static <M> InstanceQueue start(
       ActorContext<Object> tenure,
       RaftSingletonActor<M> singleton,
@@ -85,7 +88,8 @@ final class InstanceActor {
   }
 
   /**
-   * Defers the behavior's setup to the first message, so that the setup also waits for the lease.
+   * Defers the behavior's setup to the first message. The mailbox delivers messages only while the
+   * lease is valid, so the setup also waits for the lease.
    */
   private static Behavior<Object> awaitingStart(
       RaftSingletonActor<?> singleton, long token, ActorRef<Object> tenure) {

@@ -27,8 +27,9 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /**
-   * Marks a waiting message that came through a proxy. It wraps the sender and not the message,
-   * because a priority mailbox has to see the original message.
+   * A wrapper around the sender of a waiting message, which shows that the message came through a
+   * proxy. The message itself is not wrapped, because a priority mailbox has to see the original
+   * message.
    */
   private static final class ViaProxy extends EmptyLocalActorRef {
     private static final long serialVersionUID = 1;
@@ -113,8 +114,8 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /**
-   * Closes the queue. The proxy is notified first, so that it does not resend the messages that
-   * this queue gives back to it.
+   * Closes the queue. The proxy is notified first, so that it does not forward the messages that it
+   * gets back from this queue to the same instance again.
    */
   private void refuseOffers() {
     if (!isClosed) {
@@ -149,7 +150,8 @@ final class InstanceQueue extends PausableQueue {
     }
     if (isWakeScheduled.compareAndSet(false, true)) {
       tenure.tell(Tenure.Command.CHECK_LEASE, ActorRef.noSender());
-      // The parent actor may be blocked on a full mailbox, so a timer wakes the instance too.
+      // The parent actor wakes the instance when the lease is valid again. But the parent may be
+      // blocked while sending to a full mailbox, so a timer wakes the instance too.
       var unused =
           system
               .scheduler()

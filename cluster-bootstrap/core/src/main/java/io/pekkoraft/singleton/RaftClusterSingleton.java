@@ -27,7 +27,7 @@ import scala.jdk.javaapi.OptionConverters;
  * }</pre>
  *
  * <p>These singletons are not rebalanced. They need a majority of the coordination group, and move
- * much sooner than Pekko's when their host is silent. {@code docs/singleton.md} lists the
+ * much sooner than Pekko's when their host stops responding. {@code docs/singleton.md} lists the
  * differences. If the application uses settings that have no effect here, a warning is logged that
  * names them.
  *
@@ -55,7 +55,8 @@ public final class RaftClusterSingleton extends ClusterSingleton {
 
   /**
    * Starts a singleton with {@link RaftSingleton#init}. As in Pekko, the stop message is optional,
-   * a later call may name another role, and the instance waits for {@code min-nr-of-members}.
+   * a later call for the same singleton may name another role, and the instance waits for {@code
+   * min-nr-of-members}.
    *
    * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} is not empty and does
    *     not list the singleton's name, or if the settings name a data center other than this node's

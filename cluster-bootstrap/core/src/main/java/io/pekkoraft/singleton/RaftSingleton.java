@@ -81,7 +81,7 @@ public final class RaftSingleton implements Extension {
   /**
    * Returns a proxy to the singleton, and offers to host the instance if this process has the
    * required role. Only the first call for a name in a process starts anything. Later calls return
-   * the same proxy and ignore their behaviour.
+   * the same proxy and ignore the behaviour that is passed to them.
    *
    * @return a proxy that forwards messages to the instance, wherever it runs. The proxy lives as
    *     long as the actor system
@@ -109,10 +109,10 @@ public final class RaftSingleton implements Extension {
    * Starts the singleton unless this process has done so before.
    *
    * @param followsPekko true for code that was written for Pekko's singleton. The instance is then
-   *     not rebalanced and waits for {@link MinimumMembers}, and repeated calls may name different
-   *     roles
-   * @param unused takes the settings that this singleton uses, and lists the application's other
-   *     settings that have no effect on it
+   *     not rebalanced, it waits until the Cluster has {@code min-nr-of-members}, and repeated
+   *     calls may name different roles
+   * @param unused a function that takes the settings that this singleton uses, and lists the
+   *     application's other settings that have no effect on it
    */
   synchronized <M> ActorRef<M> start(
       RaftSingletonActor<M> singleton,

@@ -81,8 +81,8 @@ public final class RaftSingletonActor<M> {
    *
    * @param newStopMessage the message that the instance gets when the singleton moves to another
    *     node, after all messages that were sent earlier. The instance must then stop, and the next
-   *     instance does not start until it has. There is no time limit for stopping, unless the
-   *     process is shutting down
+   *     instance does not start until this one has stopped. There is no time limit for stopping,
+   *     unless the process is shutting down
    */
   public RaftSingletonActor<M> withStopMessage(M newStopMessage) {
     return new RaftSingletonActor<>(factory, name, Optional.of(newStopMessage), props, settings);

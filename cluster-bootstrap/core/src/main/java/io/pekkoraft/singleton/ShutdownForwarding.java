@@ -18,17 +18,21 @@ import org.jspecify.annotations.Nullable;
  * messages only once it knows where the next instance runs.
  */
 final class ShutdownForwarding {
-  /** Limits the wait, because there may be no next instance, for example when all processes end. */
+  /**
+   * The maximum number of polls while waiting for the next instance. The wait is limited because
+   * there may be no next instance, for example when all processes end.
+   */
   private static final int MAX_WAIT_STEPS = 4;
 
   /**
-   * The phases that can be delayed. A phase waits only if the instance has stopped before it
-   * begins. The first phase comes before the node's exit from a Pekko Cluster. The second comes
-   * after the shutdown has waited for an instance that is slow to stop.
+   * The phases of the coordinated shutdown that this class can delay. A phase waits only if the
+   * instance has already stopped when the phase begins. The first phase comes before the node's
+   * exit from a Pekko Cluster. The second comes after the shutdown has waited for an instance that
+   * is slow to stop.
    *
-   * <p>The second phase waits again if the proxy still has messages. This is needed during a
-   * migration from Pekko's singleton, where the next host becomes available only when this node
-   * exits.
+   * <p>If the first phase has waited, the second one waits only if the proxy still has messages.
+   * That second wait is needed during a migration from Pekko's singleton, where the next host
+   * becomes available only when this node exits.
    */
   private static final List<String> PHASES =
       List.of(
@@ -53,8 +57,8 @@ final class ShutdownForwarding {
   private volatile boolean hasWaited;
 
   /**
-   * Completes when an instance that still ran in the last phases has stopped, and the wait for its
-   * successor is over.
+   * Set if the instance was still running in one of the {@link #LAST_PHASES}. The stage completes
+   * when that instance has stopped and the wait for its successor is over.
    */
   private volatile @Nullable CompletionStage<Done> overdue;
 
@@ -114,7 +118,8 @@ final class ShutdownForwarding {
   }
 
   /**
-   * Returns the polling interval: an election timeout, or less so that all steps fit in the phase.
+   * Returns the polling interval. It is one election timeout, or shorter if {@link #MAX_WAIT_STEPS}
+   * polls would otherwise not fit into the phase's timeout.
    */
   private Duration step(Duration timeout) {
     Duration election = system.settings().config().getDuration("pekko-raft.election-timeout");

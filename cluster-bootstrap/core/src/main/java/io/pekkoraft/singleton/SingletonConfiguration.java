@@ -69,7 +69,7 @@ record SingletonConfiguration(
               + ".names = "
               + names
               + ": correct the name, add it there on every node, or leave the list empty to allow"
-              + " any");
+              + " any name");
     }
   }
 

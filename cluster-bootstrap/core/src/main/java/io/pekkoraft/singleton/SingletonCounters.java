@@ -109,7 +109,8 @@ final class SingletonCounters {
     if (now - last >= QUIET_AFTER_WARNING_NANOS && lastWarning.compareAndSet(last, now)) {
       LOG.warn(
           "Singleton '{}': too many messages wait in the proxy, the oldest are dropped: {} since"
-              + " the start. The limit is {}.buffer-size, unless init was given another size.",
+              + " the start of this process. The limit is {}.buffer-size, unless init was given"
+              + " another size.",
           name,
           sum,
           SingletonConfiguration.ROOT);

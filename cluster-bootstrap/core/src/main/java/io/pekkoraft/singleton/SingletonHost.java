@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * this process with a new fencing token, the host starts a {@link Tenure}, which is the parent
  * actor of the instance with that token. The host never lets two instances run at the same time.
  *
- * <p>An instance without a lease gets no stop message, because its last write could overwrite the
- * work of a successor.
+ * <p>An instance that has lost its lease is stopped without a stop message, because a write that it
+ * made in response could overwrite the work of a successor.
  */
 final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
@@ -51,7 +51,10 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private final Tenure.Local local;
   private @Nullable ActorRef<Object> tenure;
 
-  /** Set on the tenure's thread, before any sender can reach the queue. */
+  /**
+   * The mailbox of the current instance. It is set on the tenure's thread, before any sender can
+   * reach the mailbox.
+   */
   private volatile @Nullable InstanceQueue queue;
 
   private long token = NONE;
@@ -146,7 +149,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     queue = null;
     running = true;
     handingOver = false;
-    // Set the status first: the instance, or an actor that it contacts, may read it at once.
+    // Put the token into the singleton's status before the instance starts. The instance, or an
+    // actor that it contacts, may read the status at once.
     local.counters().hosts(OptionalLong.of(assigned));
     ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
     ActorRef<Object> started =
@@ -163,7 +167,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                     }),
                 Long.toString(assigned));
     tenure = started;
-    // The host also gets InstanceStopped if the tenure fails, which stops the instance too.
+    // If the tenure fails, its instance stops too. The watch then sends InstanceStopped to this
+    // host.
     getContext().watchWith(started, new Tenure.InstanceStopped(assigned));
   }
 

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An instance that is aborted (stopped by force) returns its unhandled messages to the proxy.
  * This backlog can be larger than Artery's send queue, so it is sent to the next instance in
- * batches. Each batch waits for the reply to an {@link Identify}, which hosts of all versions
- * answer.
+ * batches. Before each batch, the proxy sends an {@link Identify} to the instance's parent and
+ * waits for the reply. This works whichever version of pekko-raft that process runs.
  *
  * <p>This is a classic actor, because it keeps each message's sender, and costs less per message.
  */
@@ -54,8 +54,8 @@ final class SingletonProxy extends UntypedAbstractActor {
   record Located(Optional<Session.Location> location) {}
 
   /**
-   * Sent by a local {@link Tenure}, the parent of an instance, before the session can report the
-   * instance's location.
+   * Announces an instance that has started in this process. Its parent, a {@link Tenure}, sends
+   * this message before the session can report the instance's location.
    */
   record Started(long token, InstanceQueue queue) implements NoSerializationVerificationNeeded {}
 

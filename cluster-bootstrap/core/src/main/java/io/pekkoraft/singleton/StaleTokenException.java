@@ -4,8 +4,9 @@ import io.pekkoraft.annotation.StableApi;
 import java.sql.SQLNonTransientException;
 
 /**
- * Thrown when the database has seen the greater fencing token of a later instance. The transaction,
- * if there was one, has been rolled back. See {@link Fenced}.
+ * Thrown when the database refuses an instance's fencing token, because it has seen the greater
+ * token of a later instance. The transaction, if there was one, has been rolled back. See {@link
+ * Fenced}.
  */
 @StableApi
 public final class StaleTokenException extends SQLNonTransientException {

@@ -12,8 +12,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Stops a singleton's instance when the {@link PoisonPill} signal arrives, unless the instance's
  * behavior handles that signal. The signal is sent to singletons that have no stop message. A
  * persistent behavior handles the signal in order to empty its stash before it stops. A behavior
- * with a catch-all signal handler also handles it, but never stops. This class reports each reply
- * from Pekko Persistence, so that the {@link Tenure} can tell the two cases apart.
+ * with a catch-all signal handler also handles it, but never stops. After the signal, this class
+ * reports each reply from Pekko Persistence to the instance's parent, the {@link Tenure}. The
+ * parent can then tell a behavior that is emptying its stash from one that will never stop.
  */
 final class StopSignalInterceptor extends BehaviorInterceptor<Object, Object> {
   private final ActorRef<Object> tenure;

@@ -26,10 +26,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * so a late message cannot reach a later instance by accident. The tenure passes messages to the
  * {@link InstanceQueue}, or to this process's proxy once the queue is closed.
  *
- * <p>A stopping instance gets no more messages through a proxy. That includes replies that it waits
- * for, because a proxy cannot tell them from new work. If the singleton has no stop message, a
- * stopping instance that makes no progress is stopped by force. Otherwise the singleton's move to
- * another process would never finish.
+ * <p>A stopping instance gets no more messages through a proxy. That includes replies that the
+ * instance waits for, because a proxy cannot tell them from new work. If the singleton has no stop
+ * message, a stopping instance that makes no progress is stopped by force. Otherwise the
+ * singleton's move to another process would never finish.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
@@ -44,7 +44,10 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     HAND_OVER,
     /** This process has lost the singleton. */
     LOST,
-    /** An instance without a stop message has handled the stop signal. */
+    /**
+     * An instance without a stop message has handled the {@code PoisonPill} signal itself, and may
+     * stop later.
+     */
     STOP_DEFERRED,
     /** An instance that has deferred its stop got a reply from its journal or state store. */
     PROGRESS,
@@ -59,7 +62,10 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   /** Tells the host that the instance has stopped. */
   record InstanceStopped(long token) implements SingletonHost.Command {}
 
-  /** Tells the host to release the token when the instance has stopped. */
+  /**
+   * Tells the host that this tenure gives up the singleton. The host releases the token once the
+   * instance has stopped.
+   */
   record GivenUp(long token) implements SingletonHost.Command {}
 
   private enum Phase {
@@ -270,7 +276,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     if (!hasProgressed) {
       return onStopOverdue();
     }
-    // The signal is repeated, because a behavior forgets it when its supervisor restarts it.
+    // Send the stop signal again, because a behavior forgets the signal if its supervisor restarts
+    // the behavior.
     isDraining = false;
     queue.sendStop(InstanceActor.stopMessage(singleton));
     return this;

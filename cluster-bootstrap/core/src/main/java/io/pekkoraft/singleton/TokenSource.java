@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * Obtains fencing tokens from the coordination group, by acquiring a lease under a new name and
  * releasing it at once. One request is pending at a time, and its token goes to all callers that
  * asked before the request was sent. So a caller's token is greater than all tokens that existed
- * when it asked, and a process needs only one or two names in the coordination table. The class is
- * thread-safe.
+ * when it asked. Because callers share requests, a process holds only one or two of these leases at
+ * a time. The class is thread-safe.
  */
 final class TokenSource implements Extension {
   /** The request timeout, and also the time after which the lease expires if this process dies. */

@@ -89,8 +89,8 @@ final class UnusedSettings {
   }
 
   /**
-   * Adds the settings at or below the path that the application has chosen. Defaults and values
-   * from pekko-raft's own include files are left out.
+   * Adds the settings at or below {@code path} whose values the application has set. Defaults and
+   * values from pekko-raft's own include files are left out.
    */
   private static void addChosen(Config config, String path, Map<String, String> chosen) {
     for (Map.Entry<String, ConfigValue> entry : config.withOnlyPath(path).entrySet()) {

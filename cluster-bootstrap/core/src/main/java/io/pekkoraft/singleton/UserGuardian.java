@@ -11,8 +11,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * Starts actors below {@code /user}, beside those of the application.
  *
  * <p>A terminating actor system waits for these actors, however long their handlers take, before it
- * closes remoting and stops the actors below {@code /system}. So the session can renew an
- * instance's lease until the instance has stopped, even after the shutdown's timeouts have expired.
+ * closes remoting and stops the actors below {@code /system}. So this process can keep renewing a
+ * singleton's lease until the singleton's instance has stopped, even after the shutdown's timeouts
+ * have expired.
  */
 final class UserGuardian {
   private UserGuardian() {}

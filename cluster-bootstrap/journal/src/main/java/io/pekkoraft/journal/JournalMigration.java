@@ -30,10 +30,10 @@ public final class JournalMigration {
   public static final String NONE = "none";
 
   /**
-   * Describes what the target contains after a successful migration.
+   * Describes what the destination of a successful migration contains.
    *
-   * @param emptiedIds the number of ids whose events are all deleted, so that only their highest
-   *     sequence number was copied
+   * @param emptiedIds the number of persistence ids whose events are all deleted, so that only
+   *     their highest sequence number was copied
    * @param notes messages about data that could not be migrated, and about remaining manual steps
    */
   public record Report(
@@ -86,7 +86,7 @@ public final class JournalMigration {
   }
 
   /**
-   * Reads the {@link #persistenceIds} from a file, which has one on each line. Blanks and double
+   * Reads the {@link #persistenceIds} from a file that has one id on each line. Blanks and double
    * quotes may surround an id. The file is in UTF-8, or in UTF-16 with a byte order mark.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the file cannot be read
@@ -150,9 +150,9 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into empty plug-ins, and compares the copy with the source. The replicated
-   * journal refuses writes from then on, until {@link #unlock}. After a failure, call this method
-   * again.
+   * Copies everything from the replicated journal into the other plug-ins, which must be empty, and
+   * compares the copy with the source. The replicated journal refuses writes from then on, until
+   * {@link #unlock}. After a failure, call this method again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the export is refused, fails or finds a
    *     difference

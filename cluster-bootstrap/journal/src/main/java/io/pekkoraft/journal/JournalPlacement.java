@@ -30,10 +30,10 @@ public final class JournalPlacement {
   /**
    * Describes the current move of a partition's replica from one node to another.
    *
-   * @param from empty if a missing replica is added
-   * @param to empty if a surplus replica is dropped
+   * @param from the node that gives up the replica; empty if the move only adds a missing replica
+   * @param to the node that gets the replica; empty if the move only drops a surplus replica
    * @param entriesLeft how many log entries the new replica lacks; empty while it does not answer
-   * @param snapshotBytesLeft how much of a snapshot it still has to fetch
+   * @param snapshotBytesLeft how many bytes of a snapshot the new replica still has to fetch
    */
   public record ReplicaMove(
       String partition,

@@ -9,7 +9,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
 
-/** The failure of a query of the replicated journal. Elections and restarts do not cause one. */
+/**
+ * The failure of a query of the replicated journal. Elections and restarts do not make a query
+ * fail.
+ */
 @StableApi
 @DoNotInherit
 public final class JournalQueryException extends RuntimeException {
@@ -28,8 +31,8 @@ public final class JournalQueryException extends RuntimeException {
      */
     EPOCH_CHANGED,
     /**
-     * A serializer or an event adapter cannot read a stored value. Its exception is the cause of
-     * this one.
+     * A serializer or an event adapter cannot read a stored value. {@link #getCause} returns the
+     * exception that it threw.
      */
     UNREADABLE_VALUE,
     /**
@@ -69,8 +72,9 @@ public final class JournalQueryException extends RuntimeException {
   }
 
   /**
-   * Returns the offset at which the surviving history ends, if the query's offset was lost in a
-   * restore or a recovery. A query from the returned offset gets all new events.
+   * If a restore or a recovery lost the event at the query's offset, returns the offset at which
+   * the surviving events end. A query from the returned offset gets all events that were written
+   * after the restore or recovery.
    */
   public Optional<Offset> lastKeptOffset() {
     return Optional.ofNullable(lastKept);

@@ -88,9 +88,9 @@ public final class RaftJournal implements Extension {
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
    * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}.
    *
-   * <p>Like the health check, this method waits until the node's own replicas are ready, although
-   * entities can use the members on other nodes in the meantime. Unlike the health check, it does
-   * not wait for an unfinished import.
+   * <p>Like the journal's health check, this method waits until this node's own members of the
+   * journal are ready, although entities can use the members on other nodes in the meantime. Unlike
+   * the health check, it does not wait for an unfinished import.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */
@@ -99,9 +99,9 @@ public final class RaftJournal implements Extension {
   }
 
   /**
-   * Returns this process's member of the journal's group, for its status, a backup or a transfer of
-   * leadership. Do not propose commands to it, and do not stop it. The result is empty in a process
-   * that is not listed in {@code pekko-raft.node.members}.
+   * Returns this process's member of the journal's group. Use it to read the status, make a backup
+   * or transfer the leadership. Do not propose commands to it, and do not stop it. The result is
+   * empty in a process that is not listed in {@code pekko-raft.node.members}.
    *
    * @throws IllegalStateException if the journal has several partitions; use {@link #members}
    */
@@ -137,7 +137,7 @@ public final class RaftJournal implements Extension {
    * #placement} is {@linkplain JournalPlacement#isSettled settled}, and then remove the node with
    * {@code PekkoRaft.removeMember}. The call can safely be repeated.
    *
-   * @param node its {@code pekko-raft.node.id}
+   * @param node the {@code pekko-raft.node.id} of the storage node
    * @return a stage that completes when the retirement is stored. It can time out as in {@link
    *     #placement}. It fails with an {@link IllegalArgumentException} if there is no such storage
    *     node, and with an {@link IllegalStateException} if too few nodes would remain for the
@@ -166,10 +166,10 @@ public final class RaftJournal implements Extension {
 
   /**
    * Rewrites this member's store without the events, snapshots and states that were deleted before
-   * this call, and removes the files that the member has kept from earlier backups and transfers.
-   * Call it in every process that has a member. In a process that stores nothing, the call has no
-   * effect. Copies of the deleted data remain in existing backups, and in the write-ahead log until
-   * its segments are reused.
+   * this call. It also removes the files that the member has kept from earlier backups and from
+   * transfers of its store to other members. Call it in every process that has a member. In a
+   * process that stores nothing, the call has no effect. Copies of the deleted data remain in
+   * existing backups, and in the write-ahead log until its segments are reused.
    *
    * @return a stage that completes when the member's files no longer contain the deleted data. It
    *     waits for any backup or transfer that still uses older files. It fails with a {@link

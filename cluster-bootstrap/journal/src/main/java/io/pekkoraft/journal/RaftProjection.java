@@ -36,7 +36,7 @@ import scala.Function0;
  * }</pre>
  *
  * <p>This class does not implement {@code Projection}, which would need Pekko's internal API.
- * Instances are immutable: each option returns a copy.
+ * Instances are immutable: each {@code with} method returns a copy.
  *
  * @param <O> the type of the offsets, for which the actor system must have a serializer
  * @param <E> the type of the envelopes
@@ -51,7 +51,8 @@ public final class RaftProjection<O, E> {
 
   /**
    * Creates a projection that handles one envelope at a time, and stores the offset afterwards.
-   * After a failure or a crash, the handler gets the envelopes since the stored offset again.
+   * After a failure or a crash, the handler again receives all envelopes that follow the stored
+   * offset.
    *
    * @param id the name under which the offset is stored
    * @param handler creates a handler at each start and restart
@@ -88,7 +89,8 @@ public final class RaftProjection<O, E> {
    * with each failure, until the projection stores an offset again. The default is in {@code
    * pekko.projection.restart-backoff}.
    *
-   * @param randomFactor 0.2 makes each delay up to 20% longer
+   * @param randomFactor the random variation of the delays. For example, 0.2 makes each delay up to
+   *     20% longer
    * @throws IllegalArgumentException unless {@code 0 < min <= max} and the factor is from 0 to 1
    */
   public RaftProjection<O, E> withRestartBackoff(Duration min, Duration max, double randomFactor) {

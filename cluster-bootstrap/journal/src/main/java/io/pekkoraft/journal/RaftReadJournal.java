@@ -123,7 +123,7 @@ public final class RaftReadJournal
     return queries.bySlices(entityType, minSlice, maxSlice, offset, CURRENT);
   }
 
-  /** Delivers each id that has ever had an event, in the order of their first events. */
+  /** Delivers all persistence ids that have ever had an event, ordered by their first events. */
   @Override
   public Source<String, NotUsed> persistenceIds() {
     return queries.persistenceIds(LIVE);

@@ -24,7 +24,9 @@ public final class Erasure extends JournalValue {
     return tree.texts("unfinished");
   }
 
-  /** Describes the data that is never erased, such as the id itself and older backups. */
+  /**
+   * Describes the data that is never erased, such as the persistence id itself and older backups.
+   */
   public List<String> remains() {
     return tree.texts("remains");
   }

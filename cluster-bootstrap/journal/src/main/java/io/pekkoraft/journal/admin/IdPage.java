@@ -5,7 +5,7 @@ import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
 import java.util.Optional;
 
-/** A page of the ids that have events, snapshots or a durable state. */
+/** A page of the persistence ids that have events, snapshots or a durable state. */
 @StableApi
 public final class IdPage extends JournalValue {
   IdPage(FieldTree tree) {

@@ -12,7 +12,7 @@ public final class ItemPage extends JournalValue {
     super(tree);
   }
 
-  /** Returns the items. If they are large, the page has fewer than requested. */
+  /** Returns the items. If they are large, the page has fewer items than were requested. */
   public List<StoredItem> items() {
     return tree.trees("items").stream().map(StoredItem::new).toList();
   }

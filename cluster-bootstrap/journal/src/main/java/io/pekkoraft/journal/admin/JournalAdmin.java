@@ -86,8 +86,8 @@ public final class JournalAdmin {
    * Lists the ids that have events, snapshots or a durable state.
    *
    * @param prefix the prefix of the ids, such as {@code "Cart|"}; empty for all ids
-   * @param after {@link IdPage#next} of the previous page; empty for the first
-   * @param limit from 1 to 1,000
+   * @param after {@link IdPage#next} of the previous page; empty for the first page
+   * @param limit the maximum number of ids on the page, from 1 to 1,000
    */
   public CompletionStage<IdPage> ids(String prefix, String after, int limit) {
     return ask(
@@ -144,9 +144,10 @@ public final class JournalAdmin {
   }
 
   /**
-   * Returns the offset of the last event with a tag, or {@code NoOffset} if there is none. A
-   * projection of any kind has caught up when it has stored this {@code Sequence} or a higher one.
-   * A query that starts at this offset gets all events that are written afterwards.
+   * Returns the offset of the last event with the given tag as a {@code Sequence}, or {@code
+   * NoOffset} if there is no such event. A projection of that tag, whether it is a {@code
+   * RaftProjection} or one of Pekko's own, has caught up when it has stored this offset or a higher
+   * one. A query that starts at this offset gets all events that are written afterwards.
    */
   public CompletionStage<Offset> endOfTag(String tag) {
     return ask(OperatorJob.END.request().with("tag", tag), JournalAdmin::offsetIn);
@@ -178,7 +179,7 @@ public final class JournalAdmin {
 
   /**
    * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
-   * its handler has stopped.
+   * the projection's handler has stopped.
    *
    * <p>The stage fails if the handler is still working at the timeout, if a node does not answer,
    * or if the projection is not running on any node. The pause is stored even in those cases. The
@@ -232,8 +233,8 @@ public final class JournalAdmin {
    *
    * @param wait the timeout for this call. Each member rewrites the whole store of each affected
    *     partition, so allow enough time, and pass many ids at once
-   * @return a result once the data is deleted. Check {@link Erasure#isComplete} and {@link
-   *     Erasure#unknownIds}
+   * @return a stage that completes once the data is deleted. Check {@link Erasure#isComplete} and
+   *     {@link Erasure#unknownIds}
    */
   public CompletionStage<Erasure> erase(List<String> persistenceIds, Duration wait) {
     return withTimeout(wait)

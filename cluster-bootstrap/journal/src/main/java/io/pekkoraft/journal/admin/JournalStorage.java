@@ -23,12 +23,18 @@ public final class JournalStorage extends JournalValue {
     return tree.trees("nodes").stream().map(NodeStorage::new).toList();
   }
 
-  /** Returns the ids of the members that did not answer. Members that run 0.3.0 never answer. */
+  /**
+   * Returns the ids of the members that did not answer. Members that run release 0.3.0 never answer
+   * this request.
+   */
   public List<String> silentNodes() {
     return tree.texts("silentNodes");
   }
 
-  /** Describes each node that has answered with an error. Such a member also counts as silent. */
+  /**
+   * Describes each node that has answered with an error. If such a node is a member, it is also
+   * listed in {@link #silentNodes}.
+   */
   public List<String> failures() {
     return tree.texts("failures");
   }

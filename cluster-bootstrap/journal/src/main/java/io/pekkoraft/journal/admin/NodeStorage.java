@@ -25,7 +25,10 @@ public final class NodeStorage extends JournalValue {
     return tree.number("freeBytes");
   }
 
-  /** Returns the space that can still be used before the disk counts as low; 0 if it is low. */
+  /**
+   * Returns the space that can still be used before the disk counts as low on space; 0 if it is
+   * already low.
+   */
   public long roomBytes() {
     return tree.number("roomBytes");
   }

@@ -5,7 +5,7 @@ import io.pekkoraft.journal.operator.FieldTree;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A {@code RaftProjection} that runs, or has a stored offset. */
+/** The status of a {@code RaftProjection} that is running or has a stored offset. */
 @StableApi
 public final class ProjectionStatus extends JournalValue {
   ProjectionStatus(FieldTree tree) {
@@ -40,8 +40,9 @@ public final class ProjectionStatus extends JournalValue {
   }
 
   /**
-   * Returns the age of the current event, or zero while the projection waits for events. The result
-   * is empty if the projection is paused or does not run.
+   * Returns the age of the event that the projection is handling or has just handled, or zero while
+   * the projection waits for events. The result is empty if the projection is paused or does not
+   * run.
    */
   public Optional<Duration> lag() {
     return tree.find("lagMillis", Long.class).map(Duration::ofMillis);

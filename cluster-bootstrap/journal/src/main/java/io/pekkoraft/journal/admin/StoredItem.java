@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** An event, a snapshot or a durable state as it is stored, before any adapter. */
+/**
+ * An event, a snapshot or a durable state as it is stored, before any event or snapshot adapter has
+ * converted it.
+ */
 @StableApi
 public final class StoredItem extends JournalValue {
   StoredItem(FieldTree tree) {
@@ -34,8 +37,8 @@ public final class StoredItem extends JournalValue {
   }
 
   /**
-   * Returns the class name, or the manifest if the item cannot be deserialized or its JSON is
-   * truncated.
+   * Returns the class name of the stored object. Returns the serializer's manifest instead if the
+   * item cannot be deserialized, or if it is so large that its JSON is truncated.
    */
   public String type() {
     return tree.text("type");

@@ -10,7 +10,10 @@ public final class TypeSize extends JournalValue {
     super(tree);
   }
 
-  /** Returns the text before the first {@code |} of the ids; empty for ids without one. */
+  /**
+   * Returns the entity type, which is the part of a persistence id before the first {@code |}. It
+   * is empty for ids that contain no {@code |}.
+   */
   public String entityType() {
     return tree.text("entityType");
   }

@@ -24,17 +24,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route that aligns a partition's clock with the clocks of the other partitions at the start of
- * each epoch. A partition's clock supplies the stamps of its events, which queries use as offsets.
- * After a restore or a recovery, one partition's clock can be earlier than offsets that readers
- * already hold. Those readers would then skip the partition's new events. So the first command of
- * an epoch records the epoch and advances the clock to the latest clock of the other partitions.
+ * A route for requests to a partition. At the start of each epoch, it aligns the partition's clock
+ * with the clocks of the other partitions. A partition's clock gives each event a timestamp (its
+ * "stamp"), which queries use as the event's offset. After a restore or a recovery, one partition's
+ * clock can be earlier than offsets that readers already hold. Those readers would then skip the
+ * partition's new events. So the first command of an epoch records the epoch and advances the clock
+ * to the highest clock value among the other partitions.
  *
  * <p>Every client delays its commands until the partition is aligned, but only the first client has
  * to read the other clocks. In state machine version 2, partitions that do not answer are ignored,
  * so that one lost partition cannot block the rest. That version also makes the clock jump forward
  * in a new epoch, past the offsets of lost events. A command that only locks or unlocks the journal
- * for a migration is sent at once, because it stores no items. Thread-safe.
+ * for a migration is sent at once, because it stores no events or states. Thread-safe.
  */
 final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();

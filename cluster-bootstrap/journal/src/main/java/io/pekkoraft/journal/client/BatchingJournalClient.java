@@ -67,8 +67,8 @@ public final class BatchingJournalClient implements JournalClient {
     this.link = new GroupLink(group, time, ClientScheduler.of(system), settings.timeout(), seen);
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
-    // The reads of the TopicWatch time out regularly in an idle journal. It has its own reader, so
-    // that failures() does not count those timeouts.
+    // The TopicWatch waits for new writes with reads that time out regularly in an idle journal.
+    // The watch gets its own reader, so that failures() does not count those timeouts.
     this.news = new TopicWatch(link, new PageReader(link));
     this.closes = new CloseSender(link, sender);
   }
@@ -227,7 +227,11 @@ public final class BatchingJournalClient implements JournalClient {
         : sender.submitSuccessor(Kind.STATE, id, revision, put).thenAccept(stored -> {});
   }
 
-  /** Marks the id as up to date in this process, if the page was read in the current epoch. */
+  /**
+   * Records that this process has read the id in the current epoch, unless the page comes from
+   * another epoch. After a change of epoch, some writes fail until the id has been read again; see
+   * {@link ChangeSender#submitSuccessor}.
+   */
   private <T> JournalPage<T> known(Kind kind, String id, JournalPage<T> page) {
     GroupEpoch present = link.epoch();
     if (page.epoch() == present.number()) {

@@ -21,7 +21,10 @@ final class ChangeQueue {
   private final Set<PendingChange> all = new LinkedHashSet<>();
   private final Map<PendingChange.Lane, PendingChange> lastOfLane = new HashMap<>();
 
-  /** Changes that are first in their lane and can be sent. {@link #takeBatch} skips ended ones. */
+  /**
+   * Changes that are first in their lane and can be sent. {@link #takeBatch} skips those that have
+   * already succeeded or failed.
+   */
   private final Deque<PendingChange> ready = new ArrayDeque<>();
 
   private long bytes;
@@ -108,8 +111,8 @@ final class ChangeQueue {
   }
 
   /**
-   * Ends a change. It keeps its place in its lane until {@link #takeBatch} reaches it or {@link
-   * #release} is called for it.
+   * Ends a change that has succeeded or failed. The change keeps its place in its lane until {@link
+   * #takeBatch} reaches it or {@link #release} is called for it.
    */
   void end(PendingChange change) {
     all.remove(change);

@@ -85,7 +85,13 @@ final class ChangeSender {
 
   /** Creates the operation for each step of a change. */
   interface Steps {
-    /** {@code value} is the initial value, or the value of the latest {@code CONTINUE} result. */
+    /**
+     * Creates the operation for one step.
+     *
+     * @param count the number that this client has given to the change; it is the same in all steps
+     * @param value for the first step, the value {@code first} that was submitted with the change.
+     *     For a later step, the value in the {@code CONTINUE} result of the previous step
+     */
     JournalOperation make(long count, long value);
   }
 
@@ -100,9 +106,9 @@ final class ChangeSender {
   }
 
   /**
-   * Submits a change that is fenced only by its sequence number or revision. These numbers can
-   * repeat after a restore. So after a restore, the change fails unless this process has read or
-   * written the id in the new epoch.
+   * Submits a change that the journal accepts from any process, provided that its sequence number
+   * or revision follows the stored one. These numbers can repeat after a restore. So after a
+   * restore, the change fails unless this process has read or written the id in the new epoch.
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
@@ -110,7 +116,8 @@ final class ChangeSender {
   }
 
   /**
-   * Submits an {@code Open} or an {@code Append}, which is batched with the rest of its burst.
+   * Submits an {@code Open} or an {@code Append} operation, which is batched with the rest of its
+   * burst.
    *
    * @param isSuccessor see {@link #submitSuccessor}
    * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}
@@ -266,8 +273,9 @@ final class ChangeSender {
 
   /**
    * Returns whether to prepend a {@code Close} operation, which advances the partition's clock to
-   * the {@link SeenClock}. A command that changes the migration lock gets no {@code Close}, because
-   * no clock may advance until an import has locked all partitions.
+   * the latest time that this process has seen in any partition (the {@link SeenClock}). A command
+   * that changes the migration lock gets no {@code Close}, because no clock may advance until an
+   * import has locked all partitions.
    */
   private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
     return link.seen().spansPartitions()
@@ -283,8 +291,11 @@ final class ChangeSender {
   private record Sent(List<PendingChange> changes, int operations, GroupEpoch epoch, long micros) {}
 
   /**
-   * Handles a command's outcome. If {@code sends} is false, the caller's loop sends the next
-   * command, which avoids recursion.
+   * Handles a command's outcome.
+   *
+   * @param sends whether this method should send the next command. It is false if the outcome was
+   *     known at once. The loop in {@link #send} then sends the next command, which avoids
+   *     recursion
    */
   private void settle(Sent sent, Outcome outcome, boolean sends) {
     List<PendingChange> batch = sent.changes;

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the {@link JournalOperation.Close} operations that advance a partition's clock for the
- * queries of this process. Requests are merged, so that at most one is in flight and at most one is
- * sent every 20 ms. Thread-safe.
+ * queries of this process. Calls of {@link #close} are combined, so that at most one operation is
+ * in flight and at most one is sent every 20 ms. Thread-safe.
  *
- * <p>A query that merges partitions may emit an event only when it is certain that every partition
- * will store only later events from then on. Advancing the clocks guarantees that, without relying
- * on synchronized system clocks.
+ * <p>A query that merges partitions may emit an event only when it is certain that no partition can
+ * still store an event with an earlier timestamp. Advancing the clocks guarantees that, without
+ * relying on synchronized system clocks.
  */
 final class CloseSender {
   private static final Duration INTERVAL = Duration.ofMillis(20);

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Polls a partition until its {@link PartitionCondition} shows the awaited state. The result is
- * false after a timeout.
+ * Polls a partition until its {@link PartitionCondition} shows the awaited state. Each wait
+ * completes with true when that state is reached, or with false after the timeout.
  */
 public final class ConditionWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -42,7 +42,8 @@ public final class ConditionWait {
   }
 
   /**
-   * Waits for state machine version 2, to which a new partition switches soon after it is ready.
+   * Waits until the partition runs version 2 of the journal's state machine. A new partition
+   * switches to that version soon after it is ready.
    */
   public static CompletionStage<Boolean> forVersion2(
       ActorSystem<?> system, JournalClient partition, Duration timeout) {

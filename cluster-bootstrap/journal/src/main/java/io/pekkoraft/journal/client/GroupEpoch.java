@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class GroupEpoch {
   /**
-   * The maximum size of {@link #known}. If an id is evicted from that set, its next write fails,
-   * and the entity has to recover again.
+   * The maximum size of {@link #known}. If a persistence id is evicted from that set, its next
+   * write fails, and the entity has to recover again.
    */
   private static final int MAX_KNOWN = 100_000;
 
@@ -20,7 +20,7 @@ final class GroupEpoch {
   private final long firstCount;
   private final AtomicLong seenIndex = new AtomicLong();
 
-  /** The ids that were read or written in this epoch, the most recent last. */
+  /** The persistence ids that were read or written in this epoch, the most recent last. */
   private final Set<PendingChange.Lane> known = new LinkedHashSet<>();
 
   /**
@@ -40,7 +40,10 @@ final class GroupEpoch {
     return binding.epoch();
   }
 
-  /** Returns the client's request count at the switch to this epoch, or 0 for its first epoch. */
+  /**
+   * Returns the value that the client's request counter had when the client switched to this epoch,
+   * or 0 if this is the client's first epoch.
+   */
   long firstCount() {
     return firstCount;
   }

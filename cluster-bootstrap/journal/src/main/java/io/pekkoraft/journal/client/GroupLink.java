@@ -68,7 +68,10 @@ final class GroupLink {
     onEpochEnd = listener;
   }
 
-  /** Returns whether to retry. All requests are idempotent, and the route can try other members. */
+  /**
+   * Returns whether to retry a request after this refusal. The decision relies on two facts: all
+   * journal requests are idempotent, and the route can send a retry to another member.
+   */
   static boolean retries(Refusal cause) {
     return RetryPolicy.IDEMPOTENT.retries(cause, true);
   }

@@ -42,9 +42,10 @@ import java.util.function.Function;
 public interface JournalClient extends AutoCloseable {
 
   /**
-   * Makes this process the only writer of an id, and returns its highest sequence number, or 0. An
-   * earlier write is either included in that number or refused. The last open request in the log
-   * wins, so a delayed request from another process can take the ownership away again.
+   * Makes this process the only writer of an id, and returns its highest sequence number, or 0. A
+   * write that was sent earlier is either reflected in that number or refused. The last open
+   * request in the log wins, so a delayed request from another process can take the ownership away
+   * again.
    */
   default CompletionStage<Long> open(String persistenceId) {
     return open(persistenceId, Runnable::run);
@@ -95,7 +96,10 @@ public interface JournalClient extends AutoCloseable {
   /** Stores a snapshot of any size. It replaces one with the same sequence number. */
   CompletionStage<Void> saveSnapshot(String persistenceId, EntitySnapshot snapshot);
 
-  /** Reads the selected snapshot with the highest sequence number. The read is linearizable. */
+  /**
+   * Reads the snapshot with the highest sequence number among those that match the criteria. The
+   * read is linearizable.
+   */
   CompletionStage<Optional<FoundSnapshot>> loadSnapshot(
       String persistenceId, SnapshotCriteria criteria);
 
@@ -151,9 +155,9 @@ public interface JournalClient extends AutoCloseable {
   void onEpochEnd(Runnable listener);
 
   /**
-   * Waits until an entry after {@code index} may have written to a topic, or the group is in
-   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waiting callers
-   * share one request to the group.
+   * Waits until a log entry after {@code index} may have written data that the {@link Topic}
+   * selects, or until the group's epoch differs from {@code epoch}. A read with {@link #seenSoFar}
+   * then includes that entry. All waiting callers share one request to the group.
    *
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
    *     you no longer need it
@@ -170,7 +174,8 @@ public interface JournalClient extends AutoCloseable {
   CompletionStage<Void> migrate(MigrationOperation operation);
 
   /**
-   * Reads the partition's {@link PartitionCondition}. The page is empty in state machine version 1.
+   * Reads the partition's {@link PartitionCondition}. The page is empty if the partition still runs
+   * version 1 of the state machine.
    */
   CompletionStage<JournalPage<PartitionCondition>> condition();
 
