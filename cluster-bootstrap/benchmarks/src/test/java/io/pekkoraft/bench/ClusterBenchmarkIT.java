@@ -82,7 +82,7 @@ class ClusterBenchmarkIT {
   }
 
   @Test
-  void a_map_is_measured_with_a_tenth_of_its_keys_and_with_all() {
+  void a_map_is_measured_first_with_a_tenth_of_its_keys_and_then_with_all_of_them() {
     assertThat(run("--keys", 1000)).containsPattern("(?s)100 keys, .*1,000 keys, 0 MiB: snapshot");
   }
 

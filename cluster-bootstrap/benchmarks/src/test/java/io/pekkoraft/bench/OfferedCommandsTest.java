@@ -29,7 +29,10 @@ class OfferedCommandsTest {
 
   record Call(String command, List<String> arguments) {}
 
-  /** Starts at release 0.2.0, because its file also lists the arguments of the first release. */
+  /**
+   * Returns the calls of release 0.2.0 and later. The first release needs no file of its own,
+   * because the file of 0.2.0 also lists its arguments.
+   */
   static Stream<Call> calls() {
     return Release.since(Release.V0_2_0).stream()
         .map(release -> release.baselines().resolve("offered-settings.conf").toFile())

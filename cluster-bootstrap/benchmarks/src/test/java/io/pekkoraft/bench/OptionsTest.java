@@ -17,14 +17,14 @@ class OptionsTest {
   }
 
   @Test
-  void default_rows_apply_unless_outstanding_or_payload_is_given() {
+  void the_default_loads_are_used_unless_the_option_outstanding_or_payload_is_given() {
     assertThat(rows()).containsExactly("256x1", "256x64", "256x1024", "4096x64", "4096x1024");
     assertThat(rows("--outstanding", "8,2")).containsExactly("256x8", "256x2");
     assertThat(rows("--payload", "10")).containsExactly("10x1024", "10x64", "10x1");
   }
 
   @Test
-  void the_long_option_changes_only_defaults_regardless_of_its_position() {
+  void the_option_named_long_changes_defaults_but_never_overrides_an_earlier_or_later_option() {
     Options options = Options.parse(new String[] {"--kills", "3", "--long", "--entries", "10"});
     assertThat(options.kills()).isEqualTo(3);
     assertThat(options.entries()).isEqualTo(10);

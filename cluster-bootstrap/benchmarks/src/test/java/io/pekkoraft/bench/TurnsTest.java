@@ -11,8 +11,9 @@ class TurnsTest {
   private static final Load ROW = Load.forMillis(64, 256, 0);
 
   /**
-   * A fake system that reports the next of the given write counts in each turn. Each turn takes one
-   * second of wall-clock time and one of processor time.
+   * A fake system under test. In each turn, which is one timed run of the load, it reports the next
+   * of the given write counts. Each turn takes one second of wall-clock time and one second of
+   * processor time.
    */
   private static final class Scripted implements Contender {
     private final long failures;

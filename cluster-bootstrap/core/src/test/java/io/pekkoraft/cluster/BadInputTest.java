@@ -112,7 +112,7 @@ class BadInputTest {
   }
 
   @Test
-  void a_group_is_started_once_under_a_valid_name() throws IOException {
+  void starting_a_group_twice_or_under_an_invalid_name_is_refused() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", ""));
       RaftMember counter = raft.start("counter", new Counter());

@@ -91,7 +91,7 @@ final class BlockingCallbackTest {
   }
 
   @Test
-  void callbacks_of_all_kinds_of_requests_may_block_at_once() throws Exception {
+  void callbacks_of_all_kinds_of_requests_may_block_at_the_same_time() throws Exception {
     ActorSystem<Void> system = start("");
     PekkoRaft raft = PekkoRaft.get(system);
     Structures structures = new Structures();
@@ -186,7 +186,7 @@ final class BlockingCallbackTest {
   }
 
   @Test
-  void a_name_is_released_when_its_host_throws_on_assignment() throws Exception {
+  void a_singletons_name_is_released_when_its_assigned_callback_throws() throws Exception {
     Session session = PekkoRaft.get(start("")).session();
     FailingHost host = new FailingHost();
 

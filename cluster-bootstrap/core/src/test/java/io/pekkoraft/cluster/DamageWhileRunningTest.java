@@ -84,8 +84,8 @@ class DamageWhileRunningTest {
       }
       awaitNewVoter(a.quiet(), inQuiet);
       assertThat(Systems.count(a.quiet(), "another order")).isEqualTo(2);
-      // In the group "busy", b has lost no data. It rejoins that group as a new member only if it
-      // wrote while its write-ahead log was failing.
+      // In the group "busy", b has lost no data. It rejoins that group as a new member only if one
+      // of its writes for that group hit the failure of the write-ahead log.
       assertThat(Systems.count(b.busy(), "order " + orders)).isEqualTo(++orders);
       Systems.await(
           "b votes", () -> voterIncarnation(a.busy(), "b") == b.busy().identity().incarnation());

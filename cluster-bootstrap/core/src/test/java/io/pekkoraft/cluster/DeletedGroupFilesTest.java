@@ -61,7 +61,7 @@ class DeletedGroupFilesTest {
       CompletionStage<Done> deleted =
           counter
               .stop(timeout)
-              .thenApply(stopped -> raft.start("counter", new Counter())) // the data stays
+              .thenApply(stopped -> raft.start("counter", new Counter())) // a stop keeps the data
               .thenCompose(again -> again.stop(timeout))
               .thenCompose(stopped -> raft.delete("counter", timeout)); // the local data is deleted
       await(deleted);

@@ -78,8 +78,8 @@ class DiscoveryTest {
 
   /**
    * The duplicate is a second process with the leader's node id. Only the leader can refuse a join,
-   * but a process never contacts a member with its own id. So address discovery has to detect the
-   * duplicate.
+   * but the duplicate never asks the leader, because a process does not contact a member that has
+   * the same id as itself. So address discovery has to detect the duplicate.
    */
   @Test
   void a_duplicate_of_the_leader_is_refused_even_after_it_has_begun_to_rejoin() {

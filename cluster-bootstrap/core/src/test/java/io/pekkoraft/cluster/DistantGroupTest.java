@@ -36,7 +36,9 @@ class DistantGroupTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String[] MEMBERS = {"a", "b", "c"};
 
-  /** The last process is the client. */
+  /**
+   * Returns a test kit in which a, b and c are the founders, and the last process is the client.
+   */
   private static ApplicationTestKit kit(int processes) {
     String client = String.valueOf((char) ('a' + processes - 1));
     ApplicationTestKit kit =
@@ -248,7 +250,10 @@ class DistantGroupTest {
     }
   }
 
-  /** The newcomers join when they are started. The client's process is g. */
+  /**
+   * Starts a group of a, b and c, with the client in process g. The newcomers are down at first,
+   * and join the group when the test starts them.
+   */
   private static ApplicationCluster withNewcomers(List<String> newcomers) {
     ApplicationTestKit kit = kit(7).config("pekko-raft.sleep.clients = on");
     for (String name : newcomers) {

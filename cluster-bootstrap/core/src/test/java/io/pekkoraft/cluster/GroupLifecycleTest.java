@@ -320,7 +320,8 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_restarted_founder_cannot_delete_a_group_that_has_grown_even_if_node_members_has_changed() {
+  void
+      a_restarted_founder_cannot_delete_a_group_that_has_grown_even_if_its_configured_member_list_has_changed() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");
@@ -365,7 +366,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void the_meters_of_a_deleted_group_are_removed_and_return_with_its_next_start() {
+  void the_meters_of_a_deleted_group_are_removed_and_are_registered_again_at_its_next_start() {
     group.form("a");
     MeterRegistry registry = new SimpleMeterRegistry();
     group.cluster.on(
@@ -395,7 +396,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_removed_member_is_deleted_and_joins_again_as_a_new_one() {
+  void a_removed_member_whose_data_is_deleted_joins_again_as_a_new_member() {
     group.form("a", "b");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");

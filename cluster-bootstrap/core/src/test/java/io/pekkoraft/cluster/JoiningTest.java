@@ -416,7 +416,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_member_finds_a_leader_that_joined_while_it_was_away() {
+  void a_restarted_member_finds_a_leader_that_joined_during_its_absence() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("a", "b", "d")).seed(5).start()) {
       cluster.crash("d");

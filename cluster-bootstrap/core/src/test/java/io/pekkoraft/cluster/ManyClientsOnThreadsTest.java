@@ -73,7 +73,8 @@ final class ManyClientsOnThreadsTest {
   }
 
   /**
-   * The election timeout is short, so that a client polls less often after only 0.4 s of idleness.
+   * An idle client polls the group less often than an active one. The election timeout is short, so
+   * that a client counts as idle after only 0.4 s.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -52,7 +52,7 @@ class MovedMemberTest {
   }
 
   @Test
-  void a_forgotten_copy_at_the_logged_address_does_not_take_the_place_of_the_moved_member() {
+  void a_leftover_copy_at_the_old_address_does_not_take_the_place_of_the_moved_member() {
     moveByCopy();
     group.lead("a", "a", "b", "d");
 
@@ -81,7 +81,7 @@ class MovedMemberTest {
   }
 
   @Test
-  void a_witness_finds_a_leader_that_joined_while_it_was_down() {
+  void a_witness_finds_a_leader_that_joined_while_the_witness_was_down() {
     group.form("a", "b");
     group.start("c", JOIN + "pekko-raft.node.witness = true\n" + group.listing("a", "c"));
     group.awaitVoter("c");

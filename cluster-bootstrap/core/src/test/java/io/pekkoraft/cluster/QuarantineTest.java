@@ -95,7 +95,8 @@ class QuarantineTest {
 
       quarantine(systems.running("a"), downed);
 
-      Systems.await("b knows it", () -> why(b).contains("has quarantined this process"));
+      Systems.await(
+          "b knows that it is quarantined", () -> why(b).contains("has quarantined this process"));
 
       assertThat(why(a)).doesNotContain("quarantined");
       assertThat(logged()).noneMatch(line -> line.contains("this process has quarantined"));

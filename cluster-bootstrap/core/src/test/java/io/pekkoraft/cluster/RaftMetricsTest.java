@@ -68,7 +68,7 @@ class RaftMetricsTest {
       ActorSystem<?> system = systems.start("a", "pekko-raft.coordination.start = " + start);
       PekkoRaft.get(system).session();
       RaftMember member = PekkoRaft.get(system).group("coordination").orElseThrow();
-      Systems.await("it leads", () -> member.leadership() != null);
+      Systems.await("the member leads", () -> member.leadership() != null);
       RaftMetrics.bind(system, registry);
       assertThat(registry.find("pekko.raft.alarms").tag("group", "coordination").counters())
           .hasSize(1);

@@ -131,8 +131,8 @@ class ReadmissionTest {
   }
 
   /**
-   * Crashes the member {@code gone}, and asserts that the readmitted member {@code back} has all
-   * acknowledged writes.
+   * Crashes the member {@code gone}. Then asserts that the readmitted member {@code back} can
+   * commit commands, and that no acknowledged write is lost.
    */
   private static void assertCommitsWithout(ApplicationCluster cluster, String gone, String back) {
     cluster.crash(gone);
@@ -369,7 +369,8 @@ class ReadmissionTest {
     MembershipOutcome outcome =
         ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
     if (outcome
-        instanceof MembershipOutcome.Unknown) { // a leader steps down before its own demotion
+        instanceof
+        MembershipOutcome.Unknown) { // a leader that is to be demoted steps down first, so retry
       outcome = ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
     }
     assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
@@ -391,7 +392,7 @@ class ReadmissionTest {
         assertThat(incarnation(cluster, "a", "c")).isNotEqualTo(before);
         assertThat(status(cluster, "c", "counter").reason()).isEmpty();
         before = incarnation(cluster, "a", "c");
-        for (String name : List.of("a", "b")) { // c must stay a learner after they restart
+        for (String name : List.of("a", "b")) { // c must stay a learner after a and b restart
           cluster.crash(name);
           cluster.start(name);
         }

@@ -45,7 +45,8 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void a_new_process_is_ready_with_one_group_and_a_restarted_one_only_with_all_its_stored_groups() {
+  void
+      a_new_process_is_ready_after_starting_any_group_but_a_restarted_process_must_start_all_its_stored_groups() {
     assertThat(health("a").ready()).isFalse();
     assertThat(health("a").alive()).isTrue();
     assertThat(health("a").reason()).contains("has not started a group");

@@ -31,7 +31,8 @@ class RemovedMemberTest {
   }
 
   /**
-   * Replaces c with a process that opens no connections, and returns the nodes that connect to it.
+   * Replaces c with a process that only accepts connections, and returns the nodes that connect to
+   * that process.
    */
   private List<String> nodesConnectingToC(ApplicationCluster cluster) {
     cluster.crash("c");

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 public class RestoredMemberTest {
   /**
-   * The long election timeout prevents a change of leader. Only the leader that received the
-   * member's acknowledgements can detect that the copy lacks entries.
+   * The long election timeout prevents a change of leader. The test needs that, because only the
+   * leader that received the member's acknowledgements can detect that the copy lacks entries.
    */
   private static final String ONE_LEADER =
       "pekko-raft { election-timeout = 3s, node.readmission = by-operator }";

@@ -81,7 +81,10 @@ class SharedLogBudgetTest {
     }
   }
 
-  /** A new snapshot would free no space, because the latest one already covers the whole log. */
+  /**
+   * The latest snapshot already covers the idle group's whole log. So the group can free space only
+   * by dropping entries, and not by writing another snapshot.
+   */
   @Test
   void an_idle_group_gives_up_the_entries_that_it_kept_for_slow_followers() {
     process.form("a");
@@ -131,7 +134,7 @@ class SharedLogBudgetTest {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
       throw new SnapshotLaterException(
-          "no snapshot"); // any other exception would move the log to disk
+          "no snapshot"); // any other exception would move the log to disk, so it would not fill up
     }
   }
 }

@@ -82,7 +82,7 @@ class StandbyTest {
 
   @ParameterizedTest
   @MethodSource("events")
-  void the_returned_member_becomes_the_standby_despite_any_event_while_it_catches_up(
+  void the_returned_member_becomes_the_standby_whatever_happens_while_it_catches_up(
       Consumer<OperatedGroup> event) {
     group.awaitMembers("a", REPLACED);
     event.accept(group);

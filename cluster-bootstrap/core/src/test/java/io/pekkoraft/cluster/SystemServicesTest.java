@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the errors for a system service that cannot be loaded. The journal is such a service here,
- * because the tests of this module run without the jars of the journal and the server.
+ * Tests the errors for a system service that cannot be loaded. The journal serves as an example,
+ * because its jar is not on the class path of this module's tests.
  */
 class SystemServicesTest {
 

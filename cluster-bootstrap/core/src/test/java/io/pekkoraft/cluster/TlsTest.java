@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When Artery uses TLS, the same keys protect the members' direct connections. */
+/**
+ * When Artery uses TLS, its keys also protect the direct connections between members, which bypass
+ * Artery.
+ */
 @Tag("slow")
 class TlsTest {
   private static final String[] TRUSTED = {"a", "b", "c", "shop", "elsewhere"};
@@ -124,7 +127,7 @@ class TlsTest {
       Systems.await("the metric shows the renewal", () -> expiry.value() > 80 * DAY);
       shakeHands(systems.port("a"), made.keys("renewed"));
 
-      // Simulates the expiry: b no longer accepts the old certificate.
+      // Simulates the expiry of the old certificate: after its restart, b no longer accepts it.
       systems.kill("b");
       RaftMember b =
           PekkoRaft.get(systems.start("b", made.configuration("b", "renewed") + LONG_TIMEOUT))
@@ -175,8 +178,9 @@ class TlsTest {
   }
 
   @Test
-  void members_connect_directly_with_a_shared_certificate_but_use_artery_if_it_names_another_host()
-      throws Exception {
+  void
+      members_that_share_a_certificate_connect_directly_but_a_member_whose_certificate_names_another_host_uses_artery()
+          throws Exception {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", "shop");
       start(systems, "b", "shop");

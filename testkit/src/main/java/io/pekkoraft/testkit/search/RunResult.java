@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
  * The result of one run of a test.
  *
  * @param failure null if the test has passed
- * @param calls the Java code of each call in which the test let the kit choose faults or a delivery
- *     order. The code ends just before the last argument, which lists the steps
- * @param steps the steps that those calls have taken
- * @param alternatives other steps to try when shrinking, each of which may cause the same failure
- *     on its own
+ * @param calls the Java code of each call in which the test let the test kit choose faults or an
+ *     order of message deliveries. The code stops just before the call's last argument, which is
+ *     the list of steps
+ * @param steps the faults and deliveries that the test kit chose in those calls
+ * @param alternatives other steps that a search tries when it shrinks the failing run to fewer
+ *     steps. Each of them may cause the same failure on its own
  */
 public record RunResult(
     long seed,
@@ -21,7 +22,10 @@ public record RunResult(
     List<Choice> steps,
     List<Choice> alternatives) {
 
-  /** Returns whether a search can run the test with fewer steps. */
+  /**
+   * Returns whether the run has failed, and a search can try to reproduce the failure with fewer
+   * steps.
+   */
   public boolean isShrinkable() {
     return failure != null && !steps.isEmpty() && !(failure instanceof OrderTree.Unsearchable);
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * One line of a regression test: a fault such as {@code at 3 s for 15 s: isolate a}, or a step of a
  * delivery order such as {@code deliver Heartbeat a->b}.
  *
- * @param atNanos the time from the beginning of the faults, or {@link #NONE} for a step of a
- *     delivery order
+ * @param atNanos the start of a fault, measured from the moment when the test begins to inject
+ *     faults, or {@link #NONE} for a step of a delivery order
  * @param forNanos the length of a fault, or {@link #NONE} if it lasts until all faults end
  * @param words the members, links and {@code name=value} pairs that follow the verb
  */

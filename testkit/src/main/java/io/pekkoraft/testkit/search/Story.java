@@ -56,7 +56,10 @@ public final class Story {
     mark = "";
   }
 
-  /** Appends a text to the next step, to tell apart messages of one kind on one link. */
+  /**
+   * Sets a text that will be appended to the next step. The text tells apart messages of the same
+   * kind between the same two members.
+   */
   void markNextStep(String text) {
     mark = text;
   }
@@ -79,7 +82,7 @@ public final class Story {
   }
 
   /**
-   * @param group the name of the group, or an empty string if there can be only one
+   * @param group the name of the group, or an empty string if the test can have only one group
    */
   public void roleChanged(
       String member, String group, RaftStatus.Role from, RaftStatus.Role to, long term) {

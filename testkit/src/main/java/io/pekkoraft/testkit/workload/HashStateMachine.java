@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 
 /**
  * A state machine whose state is a running hash. Each command contributes its index and its first
- * eight bytes, or its length if it is shorter. The result of a command is the new hash. An array of
- * earlier hashes makes the snapshots larger.
+ * eight bytes, or its length if it is shorter. The result of a command is the new hash. The state
+ * also has an array of earlier hashes, whose purpose is to make the snapshots larger.
  */
 public final class HashStateMachine implements StateMachine {
   private static final int REGISTERS = 48;

@@ -29,7 +29,10 @@ public final class HashedState implements SimulatedState {
   private int inForce = 1;
   private int attempts;
 
-  /** Commands with this number or a higher one also start and cancel timers. */
+  /**
+   * Commands whose {@linkplain CommandNumbers operation number} is at least this value also start
+   * or cancel a timer.
+   */
   public static final long FIRST_FOR_TIMERS = 1L << 41;
 
   private static final int TIMERS = 5;
@@ -89,7 +92,7 @@ public final class HashedState implements SimulatedState {
     return result;
   }
 
-  /** Hashes the timer's name, and restarts one timer in three. */
+  /** Adds the timer's name to the hash. About one time in three, it also starts the timer again. */
   @Override
   public void timer(CommandContext context, String name) {
     machine.apply(context.index(), bytes(name.hashCode()));

@@ -21,7 +21,7 @@ public interface SimulatedState {
   /** Applies a command, and returns its result. */
   byte[] apply(CommandContext context, LogEntry entry);
 
-  /** Returns the newest supported version. */
+  /** Returns the newest version of the state machine that this code supports. */
   default int version() {
     return 1;
   }

@@ -44,7 +44,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_restart_at_the_same_address_is_accepted_without_a_dispute() {
+  void a_process_that_restarts_at_the_same_address_is_accepted_at_once() {
     known.hear(of(B, 2, 20, "b:1"));
     Introduction again = of(B, 2, 21, "b:1");
     assertThat(known.hear(again)).isEqualTo(new IntroductionResult.Member(again));

@@ -39,8 +39,8 @@ class IncompleteCopyTest {
   @TempDir Path elsewhere;
 
   /**
-   * An incremental backup keeps its data in a *.backup.files directory, which a script that copies
-   * only *.backup misses.
+   * An incremental backup keeps its data in a *.backup.files directory. A script that copies only
+   * the *.backup files misses that directory.
    */
   @Test
   void a_restore_fails_if_an_incremental_backup_lacks_its_files() throws IOException {

@@ -122,8 +122,8 @@ class DirectoryRewriteTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_interrupted_replacement_can_be_repeated_but_a_running_one_is_left_alone(boolean isVolume)
-      throws IOException {
+  void a_replacement_can_be_repeated_after_an_interruption_but_is_refused_while_another_one_runs(
+      boolean isVolume) throws IOException {
     writeWith(target, "old");
     DirectoryRewrite rewrite = new DirectoryRewrite(target, isVolume);
     DirectoryRewrite.Content interrupted =

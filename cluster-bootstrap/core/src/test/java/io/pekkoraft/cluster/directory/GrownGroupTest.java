@@ -172,7 +172,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_rejoins_after_a_restart_between_finding_its_group_and_being_admitted() {
+  void the_founder_rejoins_even_if_it_restarts_after_finding_its_group_and_before_being_admitted() {
     GroupIdentity established = grow();
     group.cluster.cutOneWay("a", "b");
     group.cluster.cutOneWay("a", "c");
@@ -267,7 +267,9 @@ class GrownGroupTest {
       Disk disk = group.cluster.machine(member).disk();
       Disk.Copy real = disk.copy();
       group.restartOnEmptyDisk(member);
-      group.await("it is back", () -> group.status(member).group().equals(established));
+      group.await(
+          "the member has found its group again",
+          () -> group.status(member).group().equals(established));
       group.awaitVoter(member);
 
       group.cluster.crash(member);

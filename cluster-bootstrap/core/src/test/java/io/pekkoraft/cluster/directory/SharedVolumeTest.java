@@ -57,8 +57,8 @@ class SharedVolumeTest {
   }
 
   /**
-   * Returns the command prefix for running as a user. The process may read all files, because the
-   * class path may be readable only by root.
+   * Returns the command prefix for running as a user. The prefix gives the process the right to
+   * read all files, because the class path might be readable only by root.
    */
   private static List<String> as(int user) {
     return List.of(

@@ -172,8 +172,8 @@ class SharedTest {
   }
 
   /**
-   * If a failed release were not retried, the lock would stay taken for as long as its holder's
-   * process runs.
+   * The library retries a failed release. Otherwise the lock would stay taken for as long as its
+   * holder's process runs.
    */
   @Test
   void a_lock_released_while_the_group_is_unreachable_becomes_free_later() {
@@ -281,7 +281,7 @@ class SharedTest {
     cluster.on(a, system -> of(a).map("m", Codec.text()).watch("", 0, watcher));
   }
 
-  /** Structures without a local state machine poll the group for changes. */
+  /** A remote client has no local state machine to notify it, so it polls the group for changes. */
   @Test
   void a_remote_client_sees_changes_and_acquires_released_locks() {
     RaftStructures remote =

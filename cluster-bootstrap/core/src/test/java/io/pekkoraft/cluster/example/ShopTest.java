@@ -56,7 +56,7 @@ class ShopTest {
   }
 
   @Test
-  void the_last_member_to_stop_starts_again_and_deletes_its_data() {
+  void the_last_running_member_can_be_stopped_and_started_again_and_then_deleted() {
     assertThat(answer("a", Shop::add)).isEqualTo("The count is 1");
     cluster.others("a").forEach(cluster::terminate);
     answer("a", counter -> Shop.delete(cluster.system("a"), counter));

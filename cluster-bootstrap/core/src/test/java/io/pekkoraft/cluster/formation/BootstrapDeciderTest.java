@@ -91,7 +91,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_wiped_member_is_refused_and_so_is_one_that_lost_its_journal() {
+  void a_member_that_lost_its_whole_disk_or_only_its_journal_is_refused() {
     MembersReply reply =
         new MembersReply(identity("a", 1), PROPOSAL, PROPOSAL.configuration(), false);
     assertThat(

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Explores all states that are reachable while one to three founders form a group and two more
- * members join it. The tests run with and without the setting {@code node.join}. With it, the
- * founders form a group only after an operator has run {@code raft init}.
+ * members join it. The tests run with and without the setting {@code node.join}. With that setting,
+ * the founders form a group only after an operator has run {@code raft init}.
  */
 class FormationExplorationTest {
   @ParameterizedTest
@@ -38,8 +38,8 @@ class FormationExplorationTest {
   }
 
   /**
-   * Without {@code join}, all founders lose their disks at the same time, because separate losses
-   * would give too many states to explore.
+   * In the run without {@code join}, the test lets the founders lose their disks only all at once,
+   * because separate losses would give too many states to explore.
    */
   @Test
   @Tag("sweep")

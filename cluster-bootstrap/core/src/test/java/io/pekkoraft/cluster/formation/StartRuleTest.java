@@ -91,7 +91,8 @@ class StartRuleTest {
   }
 
   @Test
-  void only_a_sole_founder_without_join_forms_a_group_without_asking_first() {
+  void
+      a_founder_first_asks_whether_the_group_exists_unless_it_is_the_sole_founder_and_join_is_off() {
     assertThat(
             startsOf(at(Step.NEW).and(none(HAS_ASKED)).and(any(JOINS).or(none(LISTS_ONLY_ITSELF)))))
         .contains(WAIT_FOR_ANSWERS)
@@ -140,7 +141,7 @@ class StartRuleTest {
   }
 
   @Test
-  void stored_progress_takes_precedence_over_settings_and_messages() {
+  void the_stored_step_of_formation_takes_precedence_over_settings_and_messages() {
     assertThat(startsOf(at(Step.PROMISED).and(none(FOREIGN_PROMISE)))).containsOnly(FORM);
     assertThat(
             startsOf(

@@ -36,7 +36,8 @@ class LostGroupTest {
   }
 
   /**
-   * Creates a survivor whose log has the given number of commands, followed by the configurations.
+   * Creates a survivor whose log has the given number of commands, followed by an entry for each
+   * configuration in {@code changes}.
    */
   private Part survivor(String id, Configuration founded, int commands, Configuration... changes)
       throws IOException {
@@ -91,7 +92,8 @@ class LostGroupTest {
   }
 
   @Test
-  void recovering_a_group_as_empty_ignores_a_set_aside_group_of_the_same_name() throws IOException {
+  void recovering_a_group_as_empty_ignores_another_group_of_the_same_name_whose_data_was_set_aside()
+      throws IOException {
     Part present = survivor("a", voters("a", "b", "c"), 3);
     Part second = ofSecondGroup(present, true);
 
