@@ -324,8 +324,8 @@ public final class Cluster extends MessagesInHand {
   /**
    * Runs code that waits for other threads, such as a test probe that waits for an actor.
    * Meanwhile, this method serves the requests that those threads make to {@link #group}. Virtual
-   * time passes only while a request is pending, so sequential requests from one thread give the
-   * same run each time.
+   * time passes only while a request is pending, so the test is reproducible if one thread makes
+   * its requests one after the other.
    *
    * @param blocking the code, which runs on a thread of its own and must not use this cluster
    * @return the result of the code
@@ -420,8 +420,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Returns the handle through which an application on the given member would send its requests.
-   * Those requests make progress while virtual time passes, for example in {@link
+   * Returns the handle through which an application in the given member's process would send its
+   * requests. Those requests make progress while virtual time passes, for example in {@link
    * #await(CompletionStage)}. The handle outlives crashes of the member. Use it only in the test's
    * thread. For an actor, create a handle with {@link Replicated#ref} and {@link #group}.
    *
@@ -504,7 +504,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Requests a membership change that also names learners, which receive the log but do not vote.
+   * Requests a change of both the voters and the learners. A learner receives the log but does not
+   * vote.
    *
    * @throws IllegalArgumentException if these members are not a valid configuration
    */
@@ -717,8 +718,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Replaces the disk of a member that is down with an empty one. The member has then lost its
-   * votes and acknowledged entries, so it does not take part in the group from then on.
+   * Replaces the disk of a member that is down with an empty one. The member then lacks its votes
+   * and the entries that it has acknowledged, so it does not take part in the group from then on.
    *
    * @throws IllegalStateException if the member is running
    */
@@ -797,8 +798,8 @@ public final class Cluster extends MessagesInHand {
   /**
    * Like {@link #faults(Duration)}, but injects only the given faults, for a regression test.
    *
-   * @param steps one fault on each line, as a failure report prints them, such as {@code at 4 s for
-   *     15 s: isolate leader}. The times count from this call
+   * @param steps one fault per line, in the format of a failure report, such as {@code at 4 s for
+   *     15 s: isolate leader}. The times are measured from this call
    * @throws IllegalArgumentException if a step is not valid
    */
   public void faults(Duration time, String steps) {
@@ -814,8 +815,8 @@ public final class Cluster extends MessagesInHand {
 
   /**
    * Ends all faults. This method calls {@link #heal}, delivers all held messages and stops holding
-   * new ones, and starts or resumes all members. It also unblocks their disks and state machines,
-   * and restores their normal speed.
+   * new ones, and starts or resumes all members. It also unblocks the members' disks and state
+   * machines, and lets them run at normal speed again.
    */
   public void calm() {
     releaseAll();

@@ -19,7 +19,7 @@ public final class Counters {
   public enum Kind {
     /** A process crashed. */
     CRASH,
-    /** A process was restarted, either as a random fault or because all faults were ended. */
+    /** A process was restarted, either as a random fault or when the test ended all faults. */
     RESTART,
     /** A write that was in progress during a crash reached the disk. */
     WRITE_KEPT_AT_CRASH,
@@ -39,13 +39,15 @@ public final class Counters {
     DELAYED_5_S,
     /** A member began a pre-vote round. */
     PRE_VOTE_ROUND,
-    /** A member refused a vote or pre-vote soon after it started or heard from a leader. */
+    /**
+     * A member refused a vote or pre-vote, because it had just started or just heard from a leader.
+     */
     HELD_OFF,
     /** A member became a candidate. */
     ELECTION,
     /** A candidate gave up without being elected. */
     ELECTION_LOST,
-    /** A leader stepped down within its own term. */
+    /** A leader stepped down without having seen a higher term. */
     ABDICATION,
     /** A leadership transfer was requested. */
     TRANSFER,
@@ -69,7 +71,7 @@ public final class Counters {
     UNLOADED_READ,
     /** An entry was not applied, because the state machine's database already included it. */
     STATE_HELD,
-    /** A state machine's database lost its newest commits. */
+    /** A state machine's database lost its most recently saved changes. */
     STATE_OLDER,
     /** A member installed a snapshot from another member. */
     SNAPSHOT_INSTALLED,
@@ -81,7 +83,7 @@ public final class Counters {
     MANY_PARTS_RECEIVED,
     /** A member reported that its state machine had fallen behind. */
     HINDERED_BY_APPLYING,
-    /** A member dropped a message that named the wrong boot id. */
+    /** A member dropped a message that was addressed to an earlier start of its process. */
     OTHER_LIFE,
     /** A client was told that its command was committed. */
     ACKNOWLEDGED,
@@ -135,7 +137,10 @@ public final class Counters {
     PREFERRED,
     /** A state machine was rolled back to a snapshot. */
     STATE_MADE_ANEW,
-    /** A stopped state machine resumed from a snapshot that covers the failed command. */
+    /**
+     * A state machine that had stopped at a failing command resumed from a snapshot that covers
+     * that command.
+     */
     STATE_TAKEN,
     /** A write failed because the disk was full. */
     DISK_FULL_HIT,

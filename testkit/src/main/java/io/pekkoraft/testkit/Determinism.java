@@ -43,8 +43,9 @@ import org.apache.pekko.annotation.InternalApi;
  * <ul>
  *   <li>Two instances take turns to apply each command. This reveals static state, random numbers,
  *       identity hash codes, and iteration orders that depend on them.
- *   <li>A third instance runs later, which reveals the use of a clock. It writes no snapshot before
- *       the end, which reveals a {@code writeSnapshot} that changes the state.
+ *   <li>A third instance runs later, which reveals the use of a clock. Unlike the first two, it
+ *       writes a snapshot only at the end. This reveals a {@code writeSnapshot} that changes the
+ *       state.
  *   <li>A new instance, and one that has already applied commands, are restored from snapshots and
  *       continue from there. This reveals state that a snapshot omits, and state that {@code
  *       restore} does not clear.
@@ -72,8 +73,8 @@ public final class Determinism {
   private final List<byte[]> states = new ArrayList<>();
 
   /**
-   * The state that the library keeps beside each instance. It holds the instance's timers, which
-   * are replicated too.
+   * The protocol state of each instance, which the library keeps outside the state machine. It
+   * holds the instance's timers, which are replicated too.
    */
   private final IdentityHashMap<StateMachine, ProtocolState> protocolState =
       new IdentityHashMap<>();

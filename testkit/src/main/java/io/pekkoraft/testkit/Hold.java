@@ -47,8 +47,8 @@ public final class Hold<M extends PeerMessage> {
   /**
    * Delivers the oldest held message before this method returns.
    *
-   * @throws IllegalStateException if this hold has no message. The exception lists the messages of
-   *     all other holds
+   * @throws IllegalStateException if this hold has no message. The exception then lists the
+   *     messages that other holds keep back
    */
   public void release() {
     List<HeldMessage<M>> messages = messages();

@@ -16,7 +16,8 @@ public final class InvariantViolation extends AssertionError {
    * Creates a violation.
    *
    * @param invariant the short name of the invariant
-   * @param report what happened, the command that replays the run, and the events that led to it
+   * @param report what happened, the command that replays the run, and the events that led to the
+   *     violation
    */
   public InvariantViolation(String invariant, String report) {
     super(report);

@@ -101,7 +101,8 @@ abstract class MessagesInHand {
   }
 
   /**
-   * Prepares to run the test once for each order of the held messages; see {@link Orders}.
+   * Prepares to run the test once for each order in which the held messages can be delivered; see
+   * {@link Orders}.
    *
    * @param holds the holds whose messages take part. If none is given, all held messages take part
    */
@@ -174,7 +175,10 @@ abstract class MessagesInHand {
     simulation.network().holdNoMore();
   }
 
-  /** Lets only the given member win a pre-vote, until {@link #holdNoMore}. */
+  /**
+   * Lets only the given member win a pre-vote. The pre-vote replies to all other members are kept
+   * back until {@link #holdNoMore} is called.
+   */
   public void onlyMayWin(String name) {
     hold(
         PreVoteReply.class,
@@ -188,7 +192,10 @@ abstract class MessagesInHand {
     simulation.network().discardHeld();
   }
 
-  /** Delivers the oldest held message of this kind from one member to another now. */
+  /**
+   * Immediately delivers the oldest held message of this kind that {@code from} has sent to {@code
+   * to}.
+   */
   public void release(Class<? extends PeerMessage> kind, String from, String to) {
     step("release " + kind.getSimpleName() + " " + from + "->" + to);
     Predicate<Envelope> link = between(from, to);

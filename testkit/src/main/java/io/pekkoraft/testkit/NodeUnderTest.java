@@ -115,8 +115,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Starts a new process, which reads the disk. The member treats that disk as up to date, so it
-   * may vote without confirmation from other members.
+   * Starts a new process, which reads the disk. The member may vote at once, without first asking
+   * the other members whether its disk is an outdated copy.
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
@@ -173,9 +173,9 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Delivers a message from the current process of another member. In a follower's reply, the field
-   * {@code holdOffNanos} says how long the follower will refuse to vote for other candidates. If
-   * that field is 0, this method sets it to the election timeout.
+   * Delivers a message from the current process of another member. If the message is a follower's
+   * reply, its field {@code holdOffNanos} says how long the follower will refuse to vote for other
+   * candidates. If that field is 0, this method sets it to the election timeout.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), withStickiness(message)));

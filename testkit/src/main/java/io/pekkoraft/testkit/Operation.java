@@ -111,7 +111,8 @@ public final class Operation implements ClientRequest {
   }
 
   /**
-   * Times the request out. In production, the request queue does this independently of the member.
+   * Ends the request with a timeout. In production, the request queue does this, even if the member
+   * does not respond.
    */
   @InternalApi
   public void deadline(Duration after) {

@@ -30,7 +30,7 @@ public abstract class OperatorRequest implements ClientRequest {
     return answer;
   }
 
-  /** Returns whether a member has started on the request and has not answered yet. */
+  /** Returns whether a member has begun to process the request and has not answered yet. */
   public final boolean isUnderWay() {
     return mayTakeEffect && answer == null;
   }

@@ -14,9 +14,9 @@ import org.apache.pekko.annotation.InternalApi;
  * cluster.inEveryOrder(grants, heartbeats).orLost().with("crash", () -> cluster.crash("a")).run();
  * }</pre>
  *
- * <p>Each order is a new run of the whole test, with a new cluster, a new instance of the test
- * class, and its {@code @BeforeEach} and {@code @AfterEach} methods. So the test must get its
- * cluster from JUnit, and must behave the same way in each run.
+ * <p>For each order, the whole test runs again with a new cluster and a new instance of the test
+ * class. The {@code @BeforeEach} and {@code @AfterEach} methods run again too. So the test must let
+ * JUnit inject its cluster as a parameter, and must behave the same way in each run.
  *
  * <p>Before the first step and after each delivery or action, 10 ms of virtual time pass. Messages
  * that are held during that time, such as replies, also become part of the order.
@@ -90,9 +90,9 @@ public final class Orders {
    * Runs one given order, for a regression test. After the given steps, the remaining messages
    * arrive in the order in which they were sent, and the remaining actions run.
    *
-   * @param steps one step on each line, as a failure report prints them. If the message that a step
-   *     names is not held, the step uses a held message that differs only in its receiver or its
-   *     sender. If there is no such message, the step waits until its message is sent
+   * @param steps one step on each line, as a failure report prints them. Each step names a message.
+   *     If that message is not held, the step uses a held message that differs only in its receiver
+   *     or its sender. If there is none either, the step waits until the named message is sent
    * @return all steps, as for {@link #run()}
    * @throws IllegalArgumentException if a step never becomes possible
    */

@@ -31,7 +31,7 @@ public final class Pictures {
 
   private Pictures() {}
 
-  /** Returns the present value of the system property {@code raft.picture}. */
+  /** Returns which runs get a picture, according to the system property {@code raft.picture}. */
   public static Wanted wanted() {
     return switch (System.getProperty("raft.picture", "failed")) {
       case "all" -> Wanted.ALL;
@@ -50,8 +50,9 @@ public final class Pictures {
   }
 
   /**
-   * Runs a simulation. If it fails, this method repeats it with a recorder and adds the picture's
-   * path to the failure. Runs that pass are therefore not slowed down by recording.
+   * Runs a simulation, at first without recording, so that runs that pass are not slowed down. If
+   * the run fails, this method repeats it with a recorder and adds the picture's path to the
+   * failure.
    *
    * @param name the name of the picture's file
    * @param run performs the run, the same way each time. It must pass its simulation to the given

@@ -72,7 +72,7 @@ public final class RaftTestKit {
           + " max-inflight-appends = 8, max-command-bytes = 1 MiB, retained-log-bytes = 1 KiB,"
           + " snapshot-part-bytes = 4 KiB";
 
-  /** Null if the members run the built-in state. */
+  /** Creates a member's state machine. Null if the members run the test kit's built-in one. */
   private @Nullable Function<String, ? extends StateMachine> newStateMachine;
 
   private @Nullable ReplicatedClients replicated;
@@ -230,8 +230,8 @@ public final class RaftTestKit {
 
   /**
    * Returns a copy in which each member's clock runs fast or slow by a random amount of at most
-   * {@code fraction}. If that exceeds the drift bound in the settings, leases guarantee nothing and
-   * are not checked.
+   * {@code fraction}. If {@code fraction} exceeds the drift bound in the settings, leases guarantee
+   * nothing, so the invariants about leases are not checked.
    */
   public RaftTestKit drift(double fraction) {
     if (!(fraction >= 0 && fraction < 0.5)) {
@@ -298,8 +298,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Like {@link #comparedBy}, for a {@link Replicated} state. For a record that holds a {@code
-   * HashSet}, pass {@code state -> state}.
+   * Like {@link #comparedBy}, for a {@link Replicated} state. For example, if the state is a record
+   * that holds a {@code HashSet}, pass {@code state -> state} to compare the states with {@code
+   * equals}.
    *
    * @param type the class of the state
    * @throws IllegalStateException if this kit runs no replicated state
@@ -340,8 +341,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that compares the states once per given number of entries. Use it if a snapshot
-   * after each entry takes too long. Results are still compared at every entry.
+   * Returns a copy that compares the members' states only after every {@code entries} log entries.
+   * A comparison normally needs a snapshot, so use this option if comparing after each entry takes
+   * too long. Results are still compared at every entry.
    */
   public RaftTestKit comparedEvery(int entries) {
     if (entries < 1) {
@@ -375,7 +377,10 @@ public final class RaftTestKit {
     return cluster;
   }
 
-  /** Gives this kit's state and commands to a cluster whose members have not started yet. */
+  /**
+   * Gives this kit's state machine and command generator to a cluster whose members have not
+   * started yet.
+   */
   @InternalApi
   public void installState(Cluster cluster) {
     cluster.replicate(replicated);

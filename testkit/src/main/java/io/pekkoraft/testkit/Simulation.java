@@ -46,7 +46,9 @@ public final class Simulation {
     return simulator;
   }
 
-  /** Always returns the same object for a given member, so that tests can compare the results. */
+  /**
+   * Always returns the same object for a given member, so that tests can compare nodes by identity.
+   */
   SimulatedNode handleOf(SimulatedMember member) {
     return handles.computeIfAbsent(member, SimulatedNode::new);
   }

@@ -47,8 +47,8 @@ public final class TransferOperation {
   }
 
   /**
-   * Times the transfer out. In production, the group's handle does this independently of the
-   * member.
+   * Ends the transfer with a timeout. In production, the {@code RaftGroup} does this, even if the
+   * member does not respond.
    */
   @InternalApi
   public void deadline() {

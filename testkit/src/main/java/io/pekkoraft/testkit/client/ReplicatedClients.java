@@ -29,7 +29,7 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
           pekko.jvm-shutdown-hooks = off
           """);
 
-  /** Shared by all tests of a JVM. It opens no port, and does not keep the JVM alive. */
+  /** The actor system that all tests share. It opens no port, and does not keep the JVM alive. */
   private static @Nullable ActorSystem<?> shared;
 
   /** Creates an instance that uses the serializers of the test's {@code application.conf}. */

@@ -55,7 +55,7 @@ record SimulatedChannel(Simulator simulation, SimulatedMember node) implements R
     return false;
   }
 
-  /** Returns a constant, because a simulated group is never restored from a backup. */
+  /** Returns a constant epoch, because a simulated group is never recovered or restored. */
   @Override
   public long epoch() {
     return 0;

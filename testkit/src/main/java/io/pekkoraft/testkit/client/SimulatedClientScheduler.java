@@ -28,8 +28,9 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    // An attempt of the request may time out at the same instant, and its outcome is more specific
-    // than this value. The extra execute() lets that attempt complete the future first.
+    // The future belongs to a request, whose current attempt may time out at the same instant. The
+    // attempt's outcome is more specific than the supplied value. The extra execute() lets that
+    // attempt complete the future first.
     schedule(delay, () -> execute(() -> future.complete(value.get())));
   }
 

@@ -47,7 +47,9 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private volatile @Nullable Leadership leadership;
   private @Nullable CompletableFuture<Done> stopped;
 
-  /** Created at the first subscription. Only the simulation thread uses it. */
+  /**
+   * The subscribers; null until the first subscription. Only the simulation thread uses this field.
+   */
   private @Nullable Listeners listeners;
 
   public SimulatedGroup(Simulator simulation, SimulatedMember node, Requests requests) {
@@ -256,8 +258,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   }
 
   /**
-   * Fails if the member is down. In production, the caller runs in the member's process and would
-   * have crashed with it.
+   * Fails if the member is down. That cannot happen in production, where the caller runs in the
+   * member's process and crashes with it.
    */
   @Override
   public CompletionStage<RaftStatus> status() {

@@ -45,7 +45,8 @@ final class VirtualSession implements RaftSession {
             .propose(CommandNumbers.numbered(operation, command), timeout)
             .thenAccept(
                 outcome -> {
-                  // Check in a separate event: a CompletionStage would swallow a violation.
+                  // The check runs in a separate event, because this CompletionStage would swallow
+                  // an InvariantViolation.
                   simulation.schedule(
                       0,
                       () -> {

@@ -45,7 +45,7 @@ public final class DiskModel {
     void applyTo(Image image);
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are never used
   private record SectorWrite(File file, int position, byte[] bytes) implements Piece {
     @Override
     public void applyTo(Image image) {

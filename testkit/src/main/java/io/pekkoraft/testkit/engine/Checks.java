@@ -37,7 +37,10 @@ public interface Checks {
   /** The process has read its log. */
   void recovered(SimulatedMember node);
 
-  /** The member's disk was replaced, so it has lost votes and acknowledged entries. */
+  /**
+   * The member's disk was replaced, so the member lacks its votes and the entries that it has
+   * acknowledged.
+   */
   void wiped(SimulatedMember node);
 
   /** Returns the observer for the member's current process. */
@@ -94,11 +97,14 @@ public interface Checks {
 
     void effectWorked(Effect effect);
 
-    /** The state machine's own store already has the effect of this entry. */
+    /**
+     * The entry is not applied, because the state machine's own store already contains its changes.
+     */
     void held(LogEntry entry, long stateIndex);
 
     /**
-     * @param called the command that the state machine was given for this entry, if any
+     * @param called the command that was passed to the state machine for this entry; null if the
+     *     state machine was not called
      */
     void applied(LogEntry entry, byte[] result, @Nullable LogEntry called, ProtocolState own);
 
@@ -159,7 +165,7 @@ public interface Checks {
   /** Returns the newest committed configuration. */
   Configuration committedMembers();
 
-  // --- methods that create a violation for the caller to throw; it says how to replay the run
+  // --- violations for the caller to throw, whose reports say how to replay the run
 
   InvariantViolation violation(String invariant, String what);
 

@@ -1,6 +1,8 @@
 package io.pekkoraft.testkit.engine;
 
-/** The current faults of a machine's disk. They outlive the process. */
+/**
+ * The current faults of a simulated machine's disk. They remain when the member's process restarts.
+ */
 public final class DiskTrouble {
   /** All writes fail. */
   public boolean full;
@@ -8,7 +10,7 @@ public final class DiskTrouble {
   /** Only writes of snapshots fail. */
   public boolean refusesSnapshots;
 
-  /** Parts of snapshots cannot be read. */
+  /** Reading a part of a snapshot, to send it to another member, fails. */
   public boolean hidesParts;
 
   /** Parts of snapshots are read with one bit flipped. */

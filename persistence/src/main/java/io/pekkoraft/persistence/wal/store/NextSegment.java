@@ -16,8 +16,8 @@ final class NextSegment {
   private static final Duration PREPARE_AGAIN_AFTER = Duration.ofSeconds(1);
 
   /**
-   * The next segment's file is filled with zeros gradually. Filling starts when the used share of
-   * the current segment is BEGIN, and finishes when it is END.
+   * The next segment's file is filled with zeros gradually. Filling starts when the used fraction
+   * of the current segment reaches BEGIN, and finishes when that fraction reaches END.
    */
   private static final double BEGIN = 0.5;
 
@@ -101,8 +101,8 @@ final class NextSegment {
 
   /**
    * Preallocates the segment gradually, as the log grows. All members of a group need a new file at
-   * about the same time. If each filled its file in one step, a majority of them would have slow
-   * flushes at once.
+   * about the same time. If each member filled its file in one step, the flushes of a majority
+   * would be slow at the same time.
    */
   void prepareAhead() {
     double share = Math.min(1, (log.usedShare() - BEGIN) / (END - BEGIN));
@@ -127,7 +127,7 @@ final class NextSegment {
       return;
     }
     if (failed instanceof SegmentFiles.NameNotFlushedException) {
-      size = 0; // the new file has replaced any prepared one, and a power loss could undo that
+      size = 0; // the new file replaced any prepared one, but its name may not be durable
     }
     // If only the larger segment failed, the previously prepared one is still usable.
     largest = size > 0;

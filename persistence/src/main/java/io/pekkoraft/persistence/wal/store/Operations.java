@@ -133,7 +133,7 @@ final class Operations {
   }
 
   /** Deletes the events of an id up to a sequence number. */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are never used
   record Delete(String persistenceId, byte[] id, long sequenceNr, WalCallback outcome)
       implements WalOperation {
 
@@ -195,8 +195,11 @@ final class Operations {
     }
   }
 
-  /** Records that an id was never used, so that it stays writable after damage to the log. */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  /**
+   * Records that a persistence id was never used. A damaged log would otherwise reject writes for
+   * that id, because its events might have been lost.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are never used
   record NeverUsed(String persistenceId, byte[] id, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
@@ -287,7 +290,7 @@ final class Operations {
     public void compose(PendingBatch batch) throws IOException {
       offsets.clear();
       if (events.stream().noneMatch(batch.index()::isLive)) {
-        events.forEach(event -> offsets.add(-1)); // the file may be gone too
+        events.forEach(event -> offsets.add(-1)); // the segment's file may already be deleted
         return;
       }
       long from = events.get(0).location().segment();

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The bytes of those events can be in any segment up to the current one, or in a spare file that
  * waits to be recycled. They can also be in the next segment, if that segment reuses an old file.
- * The scrub therefore excludes all these files from recycling, moves the end of the log to a newer
- * segment, and copies the events that are not deleted out of the old files. The files are then
+ * The scrub therefore excludes all these files from recycling, switches the log to a newer segment,
+ * and copies the remaining events from the old files to the end of the log. The files are then
  * dropped like any empty segment.
  */
 final class Scrub {

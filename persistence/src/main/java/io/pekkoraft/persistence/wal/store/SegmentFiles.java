@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentFiles {
   /**
-   * Segments are filled and flushed in slices, so that a batch's flush never waits for a whole
-   * file.
+   * Segments are filled and flushed in slices, so that the flush of a batch never has to wait until
+   * a whole new file is written.
    */
   static final int SLICE = 1 << 20;
 

@@ -23,8 +23,8 @@ final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
 
   /**
-   * The maximum number of spare files that are kept for recycling. It is two because simultaneous
-   * deletions can free two segments at once.
+   * The maximum number of spare files that are kept for recycling. One spare is not enough, because
+   * simultaneous deletions can free two segments at once.
    */
   private static final int MAX_SPARES = 2;
 
@@ -60,7 +60,7 @@ final class SegmentSupply {
    * @param file the file's name. It has the temporary suffix, so that a restart deletes the file
    * @param stamps the stamps of the file's content, or null if unknown
    */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are never used
   private record Spare(long segment, String file, byte @Nullable [] stamps) {
     /**
      * Returns a spare that must not be recycled, and is kept only until its file can be deleted.
@@ -96,7 +96,8 @@ final class SegmentSupply {
     }
     String kept = name + SegmentFormat.TEMPORARY_SUFFIX;
     storage.rename(name, kept);
-    // Flush the rename before reusing the file, or recovery could mistake it for the old segment.
+    // The rename must be durable before the file is reused. Otherwise, recovery after a crash could
+    // mistake the file for the old segment.
     try {
       storage.syncDirectory();
     } catch (IOException failed) {
@@ -135,8 +136,8 @@ final class SegmentSupply {
   /**
    * Creates a segment, or continues to preallocate it.
    *
-   * @param dueBytes the offset up to which this call fills a new file. It applies only to a file of
-   *     the configured size; any other file is filled completely
+   * @param dueBytes the offset up to which this call fills a new file with zeros. This limit
+   *     applies only to a file of the configured segment size; any other file is filled completely
    * @return whether the segment is complete and durable
    * @throws SegmentFiles.FlushFailedException if a flush failed, which is fatal for the store
    * @throws IOException if there is not enough space

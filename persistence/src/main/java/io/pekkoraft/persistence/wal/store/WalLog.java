@@ -103,7 +103,10 @@ final class WalLog implements AutoCloseable {
     mark();
   }
 
-  /** Returns whether a batch of {@code length} bytes fits, with a sector left for the seal. */
+  /**
+   * Returns whether a batch of {@code length} bytes fits into the current segment, with a sector
+   * left for the seal.
+   */
   boolean hasRoomFor(int length) {
     return length <= room();
   }

@@ -19,8 +19,8 @@ import java.time.Duration;
  *     of it. Rewriting copies those events to the end of the log
  * @param rewriteSegments the minimum number of segments before rewriting starts
  * @param rewriteBytesPerSecond the rate limit for rewriting
- * @param maxQueuedBytes the size limit of the write queue. At the limit, further writes wait and
- *     are not serialized yet
+ * @param maxQueuedBytes the size limit of the write queue. At the limit, further writes wait before
+ *     their events are serialized
  * @param freeSpaceReserve the disk space that the log leaves free
  */
 public record WalSettings(
@@ -37,8 +37,8 @@ public record WalSettings(
   private static final String SECTION = "pekko-raft.persistence.journal";
 
   /**
-   * The lowest accepted rate limit for rewriting. At this rate, the pause after copying the largest
-   * possible event already lasts days.
+   * The lowest accepted rate limit for rewriting. Even at this rate, rewriting has to pause for
+   * days after it has copied the largest possible event.
    */
   private static final long MIN_REWRITE_BYTES_PER_SECOND = 1000;
 
@@ -46,7 +46,8 @@ public record WalSettings(
     requireSegmentSize(segmentSize);
     requireBatchBytes(maxBatchBytes);
     if (idleMarkDelay.isNegative() || idleMarkDelay.isZero() || idleMarkDelay.toDays() > 0) {
-      // Pekko's scheduler rejects very long delays, which would otherwise fail the first write.
+      // Pekko's scheduler rejects very long delays. Without this check, such a delay would make the
+      // first write fail.
       throw new IllegalArgumentException("idle-mark-delay must be positive and less than a day");
     }
     if (rewriteBelow < 0 || rewriteBelow > 0.5) {

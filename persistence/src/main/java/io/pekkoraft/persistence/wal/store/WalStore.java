@@ -34,15 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write-ahead log of one directory, independent of Pekko. Thread-safe. After damage or a failed
- * flush, all writes fail with {@link WalFailedException}, but durable events remain readable.
+ * The write-ahead log in one directory. This class does not depend on Pekko. Thread-safe. After
+ * damage or a failed flush, all writes fail with {@link WalFailedException}, but durable events
+ * remain readable.
  */
 public final class WalStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
 
   /**
-   * The number of events that a replay looks up at a time. Their segments cannot be deleted until
-   * the replay has read these events.
+   * The number of events that a replay looks up in the index at a time. Their segments cannot be
+   * deleted until the replay has read these events.
    */
   static final int REPLAY_STEP = 512;
 
@@ -170,7 +171,7 @@ public final class WalStore implements AutoCloseable {
     return index.isLost(persistenceId) && !index.lost().contains(persistenceId);
   }
 
-  /** Records that an id is new, so that it can be written even after damage. */
+  /** Records that an id is new, so that the log accepts its events even after damage. */
   public void neverUsed(String persistenceId, WalCallback outcome) {
     writer.submit(new Operations.NeverUsed(persistenceId, persistenceId.getBytes(UTF_8), outcome));
   }
@@ -208,8 +209,8 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Visits each id with its highest sequence number, and the number up to which its events are
-   * deleted.
+   * Passes each id to the visitor, with its highest sequence number and the sequence number up to
+   * which its events are deleted.
    */
   public void forEachId(WalIndex.CatalogueVisitor visitor) {
     index.forEachId(visitor);
@@ -303,9 +304,9 @@ public final class WalStore implements AutoCloseable {
     }
 
     /**
-     * Must be called after each index lookup. The read-ahead buffer may contain bytes from beyond
-     * the end that the log had when the buffer was filled. Those bytes are stale if events have
-     * since been written or copied there.
+     * Must be called after each index lookup. When the read-ahead buffer was filled, it may have
+     * read past the end of the log. Those bytes are stale if events have since been written or
+     * copied there.
      */
     void discardReadAhead() {
       FileWindow open = window;

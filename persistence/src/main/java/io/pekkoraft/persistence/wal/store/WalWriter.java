@@ -54,7 +54,7 @@ final class WalWriter {
   private boolean waitingForSegment;
   private boolean idleTimerArmed;
 
-  /** Whether the last batch could not be written. */
+  /** Whether the latest attempt to write a batch has failed. */
   private boolean refusing;
 
   private volatile boolean closed;
@@ -229,8 +229,8 @@ final class WalWriter {
    * Makes room for a batch, and rolls over if necessary. Returns false if the next segment is
    * needed but not ready.
    *
-   * @param reserved the bytes that must remain free after the batch. They are not required if the
-   *     next segment is ready
+   * @param reserved the bytes that must remain free after the batch. This reserve is not needed if
+   *     the next segment is ready
    */
   private boolean makeRoom(int length, int reserved) throws IOException {
     log.open();
@@ -240,7 +240,10 @@ final class WalWriter {
     return rollOver(length);
   }
 
-  /** Rolls over early if the next segment is ready, and otherwise starts to prepare it. */
+  /**
+   * Switches to the next segment before the current one is full. If the next segment is not ready,
+   * starts to prepare it instead.
+   */
   void tryRollOver() {
     try {
       log.open();
@@ -409,8 +412,8 @@ final class WalWriter {
   }
 
   /**
-   * Returns the exception for a closed store. An earlier failure becomes its cause, so that members
-   * can still recognize damage.
+   * Returns the exception for a closed store. If the store had failed before, that failure is the
+   * exception's cause, so that members can still tell that the log is damaged.
    */
   WalClosedException closedException() {
     return new WalClosedException(storage.describe(), failure);
