@@ -151,15 +151,13 @@ public final class OperatorEndpoint implements Extension {
             system.executionContext());
   }
 
+  /**
+   * Executes a request here. If this process does not use the journal, it still answers {@code
+   * REPORT}, with an empty report, because a {@link NodeSurvey} asks all connected processes.
+   */
   private CompletionStage<FieldTree> carryOut(FieldTree request, TimeLimit limit) {
     OperatorRequests present = requests;
-    if (present == null
-        && request
-            .text("job")
-            .equals(
-                OperatorJob.REPORT
-                    .name())) { // A NodeSurvey asks all connected processes, even those that do not
-                                // use the journal.
+    if (present == null && request.text("job").equals(OperatorJob.REPORT.name())) {
       return completedFuture(FieldTree.EMPTY);
     }
     return present == null

@@ -60,7 +60,11 @@ public final class PlacementMachine implements SystemMachine {
     return version;
   }
 
-  /** Returns one byte, which is 1 if the table was replaced. */
+  /**
+   * Returns one byte, which is 1 if the table was replaced. The command is the expected table
+   * followed by the new table. If the current table is only a prefix of the expected one, the rest
+   * of the command cannot be decoded, so nothing is replaced.
+   */
   @Override
   public byte[] apply(long index, byte[] command) {
     if (Arrays.mismatch(table, command) != table.length) {
@@ -71,10 +75,7 @@ public final class PlacementMachine implements SystemMachine {
           TableFormat.encode(
               TableFormat.decode(Arrays.copyOfRange(command, table.length, command.length)));
       return new byte[] {1};
-    } catch (
-        IllegalArgumentException
-            noTable) { // Decoding also fails if the current table's bytes are only a prefix of the
-                       // expected table's.
+    } catch (IllegalArgumentException noTable) {
       return new byte[] {0};
     }
   }

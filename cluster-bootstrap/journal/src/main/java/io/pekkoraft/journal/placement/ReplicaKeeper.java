@@ -143,10 +143,8 @@ final class ReplicaKeeper {
       }
       return done();
     }
-    if (member
-        .isStopped()) { // Deleting the replica has failed. Restart the member, because the
-                        // partition may need it again.
-      replica.join();
+    if (member.isStopped()) {
+      replica.join(); // the replica could not be deleted, and the partition may need it again
       return done();
     }
     if (isForeign(table, own.group())) {
