@@ -42,7 +42,7 @@ final class BoundChecks {
       boolean contiguous = ends.isEmpty() || append.slice().previous().index() == ends.peekLast();
       boolean empty = append.slice().entries().isEmpty();
       if (!contiguous || empty) {
-        ends.clear(); // a probe replaces all appends in flight
+        ends.clear(); // the leader probes again, and forgets its appends in flight
       }
       if (!empty) {
         ends.addLast(append.slice().lastIndex());
@@ -135,7 +135,9 @@ final class BoundChecks {
     windows[leader.index()][from.index()].known(message);
   }
 
-  /** Resets the window, because a newly admitted member has acknowledged nothing. */
+  /**
+   * Resets the newcomer's {@link Window}, because a newly admitted member has acknowledged nothing.
+   */
   void admitted(SimulatedMember leader, SimulatedMember newcomer) {
     windows[leader.index()][newcomer.index()] = new Window();
   }

@@ -44,7 +44,7 @@ public final class ClientChecks {
     unanswered++;
   }
 
-  /** Called when the first member commits an entry. */
+  /** Called once for each entry, when it is first committed on any member. */
   public void committed(LogEntry entry) {
     boolean timed =
         entry.kind() == LogEntry.Kind.SESSION && SessionRequest.isTimed(entry.payload());
@@ -54,7 +54,7 @@ public final class ClientChecks {
     long id = ByteBuffer.wrap(entry.payload()).getLong(timed ? 1 : 0);
     Operation operation = operations.get(id);
     if (operation == null && id >= HashedState.FIRST_FOR_TIMERS) {
-      return; // this command is from a test client for timers, which checks it itself
+      return; // the test client for timers has sent this command, and checks it separately
     }
     safety.committed(id, entry.index());
     long known = answeredBefore.getOrDefault(id, 0L);

@@ -27,9 +27,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Records each entry when the first member commits it, and passes the committed log to {@link
- * CommitSafety}. This class itself checks the commit rules that depend on a member's role and state
- * (invariant I7).
+ * Records each entry when it is first committed on any member, and passes the committed log to
+ * {@link CommitSafety}. This class itself checks the commit rules that depend on a member's role
+ * and state (invariant I7).
  */
 public final class CommitChecks {
 
@@ -55,7 +55,7 @@ public final class CommitChecks {
   private final List<Committed> history = new ArrayList<>();
   private final List<LogEntry> skips = new ArrayList<>();
 
-  /** For each member, the node ids that it suspects are used by two processes at once. */
+  /** For each member, the node ids that it suspects of being used by two processes at once. */
   private final Map<SimulatedMember, Set<NodeId>> doubted = new HashMap<>();
 
   /**
@@ -81,9 +81,10 @@ public final class CommitChecks {
   }
 
   /**
-   * Checks flush notices, and learns from {@link LivesHeard} messages which node ids the sender
-   * suspects are used by two processes. Such a message is ignored if it is addressed to the
-   * suspected member, because the sender then only relays another member's suspicion.
+   * Checks outgoing flush notices, and records suspicions from {@link LivesHeard} messages. Such a
+   * message says whether its sender suspects that two processes use one node id. It is ignored if
+   * it is addressed to the suspected member, because the sender then only relays another member's
+   * suspicion.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard

@@ -31,7 +31,7 @@ public final class ConductChecks {
     /** Whether the member reports a stalled disk or state machine. */
     boolean hindered;
 
-    // set only while the member handles a message
+    // These two fields are set only while the member handles a message.
     @Nullable PeerMessage message;
     boolean followsOn;
 
@@ -89,7 +89,7 @@ public final class ConductChecks {
     watched[node.index()].followsOn = false;
   }
 
-  /** A timer is armed or cancelled. */
+  /** Called when a timer is armed or cancelled. */
   public void touched(SimulatedMember node, Timeout timer) {
     invariants.check(
         !(timer == Timeout.ELECTION && watched[node.index()].message instanceof PreVoteRequest),
@@ -132,7 +132,10 @@ public final class ConductChecks {
         () -> verdict + " for " + candidate + " with " + last);
   }
 
-  /** Resets the tracked progress of each member that the leader has just admitted. */
+  /**
+   * For each member that the leader has just admitted, forgets which commit index and which appends
+   * the leader has sent to it.
+   */
   void admitted(SimulatedMember leader, Configuration before, Configuration now) {
     for (Member member : now.members()) {
       if (!before.has(member.id(), member.incarnation())) {
@@ -144,8 +147,8 @@ public final class ConductChecks {
   }
 
   /**
-   * Checks the commit index in a heartbeat. That index may lie beyond the end of the follower's
-   * log.
+   * Checks that the commit index in a heartbeat never decreases, and does not exceed the leader's
+   * own commit index. It is allowed to lie beyond the end of the follower's log.
    */
   void leaves(SimulatedMember node, Envelope envelope) {
     SimulatedMember to = simulation.member(envelope.header().to());
@@ -176,7 +179,7 @@ public final class ConductChecks {
 
   // --- time
 
-  /** A timer has fired and was handled. */
+  /** Called after a timer has fired and the member has handled it. */
   public void timedOut(SimulatedMember node, Timeout timer) {
     if (timer == Timeout.HEARTBEAT) {
       heartbeat(node);

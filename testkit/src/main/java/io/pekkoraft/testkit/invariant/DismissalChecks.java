@@ -14,8 +14,8 @@ import java.util.Objects;
 /**
  * Checks that every dismissal is justified (invariant I34). A dismissed member stops taking part in
  * the group until it is readmitted. A dismissal is justified only if the member's disk may lack
- * votes that it has given, or entries that it has acknowledged. If two processes share an id, the
- * one that the other members already know must not be dismissed.
+ * votes that it has given, or entries that it has acknowledged. If two processes share a node id,
+ * the process that the other members already know must not be dismissed.
  */
 final class DismissalChecks {
 
@@ -69,8 +69,8 @@ final class DismissalChecks {
   }
 
   /**
-   * Returns the number that identifies a member's latest start, as stored on a disk. The parameter
-   * {@code of} is the member that started, and {@code by} is the member whose disk is read.
+   * Returns the number of the latest start of the member {@code of}, as recorded on the disk of the
+   * member {@code by}.
    */
   private static long knownStart(SimulatedMember by, SimulatedMember of) {
     return by.disk().hardState().startOf(of.id(), of.incarnation());

@@ -33,7 +33,7 @@ public final class EffectChecks {
     done.add(effect.index() + "-" + effect.number());
   }
 
-  /** A member has applied an entry of the kind {@code SESSION}. */
+  /** Called when a member has applied a {@code SESSION} entry, which may mark an effect as done. */
   public void applied(SimulatedMember node, LogEntry entry) {
     if (SessionEntry.ofPayload(entry.payload()).request() instanceof SessionRequest.EffectDone it) {
       String id = it.index() + "-" + it.number();

@@ -55,13 +55,16 @@ public final class ElectionChecks {
 
     long beatAtNanos;
 
-    /** The value of {@code ranNanos} at each peer's latest reply. */
+    /** For each peer, the value that {@code ranNanos} had when the peer last replied. */
     final long[] heardNanos;
 
     /** The send time of the newest heartbeat that each peer has answered. */
     final long[] answeredBeatNanos;
 
-    /** Whether a majority has answered within half an election timeout, in this term. */
+    /**
+     * Whether, at any time in this term, a majority has answered a heartbeat within half an
+     * election timeout.
+     */
     boolean hadQuickAnswers;
 
     final long[] provenNanos;
@@ -130,7 +133,10 @@ public final class ElectionChecks {
     return 1L << simulation.node(node.id()).index();
   }
 
-  /** Returns whether the bit set is a majority in the counting member's configuration. */
+  /**
+   * Returns whether the members in the bit set {@code nodes} are a majority in the configuration of
+   * the member {@code counting}.
+   */
   private boolean isMajority(SimulatedMember counting, long nodes) {
     return Quorums.isMajority(
         counting.state().configuration(), id -> (nodes & bit(simulation.node(id))) != 0);
@@ -195,7 +201,7 @@ public final class ElectionChecks {
   }
 
   /**
-   * A leader's heartbeat timer has fired.
+   * Called when a leader's heartbeat timer has fired.
    *
    * @return the time since a majority last answered. To exclude the leader's own pauses, the time
    *     between two heartbeats counts as at most two heartbeat intervals
@@ -243,8 +249,9 @@ public final class ElectionChecks {
   /**
    * Returns whether the leader may keep waiting for replies from a majority because its election
    * was slow. The leader may wait twice as long as its election took, up to eight election
-   * timeouts. Normally the wait begins when a majority last replied. If a majority has ever replied
-   * quickly in this term, the wait is measured from the election instead.
+   * timeouts. Normally this time is measured from the last reply of a majority. If a majority has
+   * replied quickly at any time in this term, the network is no longer slow, so the time is
+   * measured from the election instead.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -439,7 +446,10 @@ public final class ElectionChecks {
     invariants.commits().elected(node);
   }
 
-  /** Checks that no leader of an earlier term holds a lease when a leader commits. */
+  /**
+   * Called when a member commits an entry. Checks that no leader of an earlier term still holds a
+   * lease.
+   */
   public void checkLeases(SimulatedMember committing) {
     for (SimulatedMember other : simulation.nodes()) {
       boolean older =

@@ -18,7 +18,8 @@ final class ForeignSenders {
   /**
    * Returns whether the receiver must ignore the message. That is the case if the message names
    * another group, the wrong incarnation of its sender or receiver, or a sender that was never a
-   * member. Vote requests from unknown senders are allowed. Boot ids are not checked here.
+   * member. As an exception, a vote request is allowed from a sender that the receiver does not
+   * know. Boot ids are not checked here.
    */
   static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
     Header header = envelope.header();

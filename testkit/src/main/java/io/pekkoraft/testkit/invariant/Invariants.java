@@ -401,9 +401,9 @@ public final class Invariants implements Checks {
   @Override
   public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
     if (snapshot.index() < states.handedIndex(node)) {
-      // The member rolls its state back because an operator has told it to skip a command. The
-      // entry with that order was committed during the current event, so the checks must first be
-      // told of that commit.
+      // The member rolls its state back because an operator has told it to skip a command. The log
+      // entry that orders the skip was committed during the current event, so the checks must learn
+      // of that commit before they see the rollback.
       logs.look(node);
     }
     states.handed(node, snapshot);

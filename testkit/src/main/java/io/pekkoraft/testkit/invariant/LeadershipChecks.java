@@ -27,20 +27,21 @@ public final class LeadershipChecks {
   /** The state that these checks track for one member. */
   private static final class Watched {
     long bootNanos;
-    // the fields of the newest message, by send time, that this member has accepted from a leader
+    // These fields come from the most recently sent message that this member has accepted from a
+    // leader.
     long heardTerm;
     long heardSentNanos;
     long heardTransfer;
     // the request that is being handled
     @Nullable VoteRequest asked;
     @Nullable TimeoutNow ordered;
-    // as a leader
+    // the member's state while it is a leader
     long ledTerm;
     boolean electedByTransfer;
     long electedNanos;
     long namedNow;
     long namedSentNanos;
-    // as a candidate
+    // the id of the transfer that made this member a candidate, or 0
     long standsFor;
     @Nullable Leadership published;
   }
@@ -242,7 +243,8 @@ public final class LeadershipChecks {
       }
       // A lease must not start before the leader's election. The check is skipped while the leader
       // holds no lease. It is also skipped if the members' election timeouts differ, because a
-      // leader uses an earlier start for its lease if a voter has a shorter timeout.
+      // leader shortens its lease for a voter with a shorter timeout by moving the lease's start
+      // back.
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
               || !published.holds(node.localNanos())

@@ -127,7 +127,7 @@ final class LogChecks {
     watched[node.index()] = new Watched();
   }
 
-  /** Checks that the recovered log and hard state equal the durable ones. */
+  /** Checks that the recovered log and hard state equal those on the member's disk. */
   void recovered(SimulatedMember node) {
     if (node.isDamaged()) {
       return; // ProcessChecks verifies that a damaged member fails
@@ -203,7 +203,7 @@ final class LogChecks {
     if (w.wasLeader && w.term == state.term()) {
       LogView now = LogView.of(log);
       safety.leaderChanged(node, now, w.lastIndex, w.lastHash);
-      safety.leaderChanged(node, now, base, w.hashes[(int) base]); // compaction keeps this hash
+      safety.leaderChanged(node, now, base, w.hashes[(int) base]); // checks the compacted part too
     }
     if (same < w.lastIndex && !replaced) {
       truncated(node, w, same);
@@ -244,8 +244,8 @@ final class LogChecks {
   }
 
   /**
-   * Returns the newest configuration in the member's log. If {@code before} is true, returns the
-   * configuration that precedes it.
+   * Returns the newest configuration in the member's log or, if {@code before} is true, the
+   * configuration that precedes the newest one.
    */
   Configuration members(SimulatedMember node, boolean before) {
     Watched w = watched[node.index()];
@@ -321,7 +321,9 @@ final class LogChecks {
         () -> state.configuration() + ", in the snapshot " + snapshot);
   }
 
-  /** A batch reaches the disk. */
+  /**
+   * Called when a batch reaches the member's disk. Checks the snapshot in the batch, if it has one.
+   */
   void stores(SimulatedMember node, LogBatch batch) {
     SnapshotDescriptor snapshot = batch.snapshot();
     if (snapshot == null) {

@@ -31,8 +31,8 @@ public final class MembersChecks {
   private final Map<MembersOperation, SimulatedMember> open = new HashMap<>();
 
   /**
-   * The pending changes for which the member that was asked is a leader, and has appended the new
-   * configuration itself.
+   * The pending changes that were requested directly from a leader, and whose new configuration
+   * that leader has already appended.
    */
   private final Set<MembersOperation> begun = new HashSet<>();
 
@@ -46,7 +46,7 @@ public final class MembersChecks {
   }
 
   /**
-   * A leader has appended a configuration.
+   * Called when a leader has appended a configuration.
    *
    * @param before the previous configuration
    * @param beforeIndex the index of the previous configuration's entry
@@ -100,7 +100,10 @@ public final class MembersChecks {
     return all;
   }
 
-  /** A member asks for votes. */
+  /**
+   * Called when a member asks for votes. It must be a voter in its newest configuration ({@code
+   * now}) or in the previous one ({@code before}).
+   */
   void stands(SimulatedMember node, Configuration now, Configuration before) {
     invariants.check(
         !node.member().witness(), "I35 a witness never stands for election", node, () -> "");

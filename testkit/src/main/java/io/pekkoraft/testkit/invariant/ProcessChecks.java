@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessChecks implements NodeObserver {
   /**
-   * A snapshot with at least this many parts counts as large. The number is several times the
-   * number of parts that can be in flight.
+   * A snapshot with at least this many parts counts as large. This is several times as many parts
+   * as can be in flight at once.
    */
   public static final int MANY_PARTS = 24;
 
@@ -44,8 +44,8 @@ public final class ProcessChecks implements NodeObserver {
   private final List<String> alarms = new ArrayList<>();
 
   /**
-   * For each leader, the mismatched election timeout that this process has already reported in an
-   * alarm.
+   * For each leader whose election timeout differs from this member's, the leader's timeout that
+   * this process has already reported in an alarm.
    */
   private final Map<NodeId, Long> reportedTimeouts = new HashMap<>();
 
@@ -220,8 +220,8 @@ public final class ProcessChecks implements NodeObserver {
   }
 
   /**
-   * Returns whether the current alarm is about a leader with a different election timeout. A member
-   * records such a mismatch just before it raises the alarm.
+   * Returns whether the current alarm is about a leader whose election timeout differs from this
+   * member's. A member records such a mismatch just before it raises the alarm.
    */
   private boolean isNewTimeoutMismatch() {
     Map<NodeId, Long> now = node.reportedTimeouts();

@@ -23,7 +23,10 @@ public final class SessionChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;
 
-  /** For each index, a hash of the session table of the first member that applied the entry. */
+  /**
+   * For each log index, a hash of the session table, taken on the first member that applied the
+   * entry at that index.
+   */
   private final Map<Long, Long> tables = new HashMap<>();
 
   SessionChecks(Invariants invariants) {
@@ -36,9 +39,10 @@ public final class SessionChecks {
   }
 
   /**
-   * A member has applied an entry of a session.
+   * Called when a member has applied a {@code SESSION} entry.
    *
-   * @param command the command that the state machine received, or null if it was not called
+   * @param command the command that the state machine received, or null if the state machine was
+   *     not called
    */
   public void applied(
       SimulatedMember node, LogEntry entry, @Nullable LogEntry command, ProtocolState own) {

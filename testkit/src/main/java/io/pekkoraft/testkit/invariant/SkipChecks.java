@@ -88,8 +88,8 @@ final class SkipChecks {
   }
 
   /**
-   * Returns the commands that the member has already skipped, although their skip entries come
-   * after this index.
+   * Returns the log indexes of the commands that the member has already skipped, although their
+   * skip entries come after the given index.
    */
   Set<Long> early(SimulatedMember node, long index) {
     Set<Long> without = lacking.get(node.index());
@@ -102,8 +102,8 @@ final class SkipChecks {
   }
 
   /**
-   * Returns whether the member may roll its state back. It may do so only to undo a skipped
-   * command.
+   * Returns whether the member may roll its state back. It may do so only to undo a command that it
+   * has already tried to apply, and that a skip entry now names.
    */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()

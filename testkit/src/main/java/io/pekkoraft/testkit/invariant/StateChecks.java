@@ -36,7 +36,7 @@ public final class StateChecks {
    *
    * @param number how often the member has started
    * @param restored the index of the snapshot that the state was restored from, or 0
-   * @param over the index that this process had applied before the restore, or 0
+   * @param over the last index that this process had applied before it restored the snapshot, or 0
    */
   private record Boot(String member, int number, long restored, long over) {
     String restoredFrom() {
@@ -83,9 +83,10 @@ public final class StateChecks {
   private final List<@Nullable First> firsts = new ArrayList<>();
 
   /**
-   * The expected results and states for members that have skipped a command, but have not yet
-   * applied the later entry in which an operator orders the skip. The outer key is the applied
-   * index, and the inner key is the set of such commands.
+   * The expected results and states for members that have skipped a command early. An operator
+   * orders a skip with a later log entry, and these members have not yet applied that entry. The
+   * outer key is the applied index, and the inner key holds the indexes of the commands that were
+   * skipped early.
    */
   private final Map<Long, Map<Set<Long>, First>> early = new HashMap<>();
 
@@ -346,7 +347,10 @@ public final class StateChecks {
     return first.member.equals(now.member) ? who + " before its restart" : who;
   }
 
-  /** Returns a label that distinguishes one process's value from the other's in a report. */
+  /**
+   * Returns the label for a value of the process {@code boot}, in a report that compares it with a
+   * value of the process {@code other}.
+   */
   private static String label(Boot boot, Boot other) {
     if (!boot.member.equals(other.member)) {
       return boot.member + ": ";

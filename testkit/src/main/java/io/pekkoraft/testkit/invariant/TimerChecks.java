@@ -37,6 +37,8 @@ public final class TimerChecks {
   }
 
   /**
+   * A timer that has started, and has neither fired nor been cancelled.
+   *
    * @param sinceNanos the earliest virtual time at which the timer can have started
    * @param startedNanos the log time at which the timer started, or {@link #UNKNOWN}
    */
@@ -177,8 +179,8 @@ public final class TimerChecks {
 
   /**
    * Returns the earliest virtual time at which a timer can have started. If a command started the
-   * timer, the result is the time at which the command was sent. If another timer started it, the
-   * result is the other timer's earliest deadline.
+   * timer, the result is the time at which the command was sent. If the handler of another timer
+   * started it, the result is the earliest time at which that other timer can have fired.
    */
   private long since(Event start, @Nullable Running last) {
     Long byCommand = asked.get(start.operation());

@@ -9,8 +9,8 @@ import io.pekkoraft.testkit.engine.Simulator;
 
 /**
  * Checks that a state machine version is activated only if every member supports it (invariant
- * I39). A member that has once supported the version still counts, even if the member was
- * downgraded afterwards.
+ * I39). A member counts as supporting the version if it has ever supported it, even if the member
+ * was downgraded afterwards.
  */
 public final class VersionChecks {
   private final Simulator simulation;
@@ -21,7 +21,7 @@ public final class VersionChecks {
     this.invariants = invariants;
   }
 
-  /** A member has applied an entry of the kind {@code SESSION}. */
+  /** Called when a member has applied a {@code SESSION} entry, which may activate a version. */
   public void applied(SimulatedMember node, LogEntry entry) {
     if (SessionEntry.ofPayload(entry.payload()).request()
         instanceof SessionRequest.RaiseVersion raise) {

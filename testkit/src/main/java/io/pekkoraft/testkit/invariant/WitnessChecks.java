@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that a witness receives only entries that some full member has on disk (invariant I35).
- * Otherwise a crash could leave the witness with the longest log. No leader could then be elected:
- * the witness would refuse to vote for any full member, and a witness never leads.
+ * Checks that a witness receives only entries that some full (non-witness) member has on disk
+ * (invariant I35). Otherwise a crash could leave the witness with the longest log. No leader could
+ * then be elected: the witness would refuse to vote for any full member, and a witness never leads.
  */
 final class WitnessChecks {
   private final Invariants invariants;

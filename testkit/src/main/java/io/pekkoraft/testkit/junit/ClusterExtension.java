@@ -102,7 +102,10 @@ class ClusterExtension
 
   // --- one test
 
-  /** A class may have both plain and annotated tests. Exactly one extension serves each test. */
+  /**
+   * Returns whether this extension provides the cluster for the test. A class may have both plain
+   * tests and tests that run once per seed, and exactly one extension serves each test.
+   */
   private boolean serves(ExtensionContext context) {
     return kit != null && isAnnotated(context) == forOneSeed;
   }
@@ -154,9 +157,9 @@ class ClusterExtension
   }
 
   /**
-   * Runs the test again if that is needed, to try other message orders or to shrink a failure. This
-   * has to wait until now, when the test's {@code AfterEach} methods have cleaned up after the
-   * first run.
+   * Runs the test again if that is needed, to try other message orders or to shrink a failing run
+   * to fewer steps. The repeats cannot start earlier, because the test's {@code AfterEach} methods
+   * must first clean up after the first run.
    */
   @Override
   public void afterEach(ExtensionContext context) {

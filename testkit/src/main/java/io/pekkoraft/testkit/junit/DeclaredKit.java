@@ -54,8 +54,8 @@ final class DeclaredKit {
 
   /**
    * Returns whether the class, a superclass or an enclosing class has a kit. If one does, the test
-   * was probably written for that kit. It must not fall back to the built-in state machine, with
-   * which it might pass by mistake.
+   * was probably written for that kit. The test must then not fall back to the built-in state
+   * machine, with which it might pass by mistake.
    */
   private static boolean hasKit(@Nullable Class<?> type) {
     return type != null

@@ -93,8 +93,8 @@ final class FailureReport {
         new ArrayList<>(Objects.requireNonNullElse(message, failure.toString()).lines().toList());
     lines.removeIf(line -> line.isBlank() || line.contains(replay()));
     if (failure instanceof InvariantViolation violation) {
-      // The name of an invariant says what should be true, so the name alone would mislead the
-      // reader.
+      // The name of an invariant says what should be true. Add "failed", or the reader would take
+      // the name for a description of what happened.
       lines.replaceAll(
           line -> line.equals(violation.invariant()) ? "The check \"" + line + "\" failed:" : line);
     }

@@ -22,8 +22,8 @@ interface SeededKit {
   Started start(String replay);
 
   /**
-   * A started cluster. A record in an interface is implicitly public, so changing its components
-   * would break compatibility with earlier releases.
+   * A started cluster. Although the enclosing interface is package-private, this record is
+   * implicitly public. So changing its components would break compatibility with earlier releases.
    *
    * @param check checks the invariants at the end of the test
    */

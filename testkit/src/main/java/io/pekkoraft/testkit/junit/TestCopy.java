@@ -25,8 +25,8 @@ import org.opentest4j.TestAbortedException;
 
 /**
  * A new instance of a test class, used to run a test method again within one JUnit test. The test
- * kit repeats a test to try other message orders, and to shrink a failure. If JUnit did the
- * repeating, it would report each run as a separate test.
+ * kit repeats a test to try other message orders, and to shrink a failing run to fewer steps. If
+ * JUnit did the repeating, it would report each run as a separate test.
  */
 final class TestCopy {
   private final ExtensionContext context;
@@ -99,8 +99,8 @@ final class TestCopy {
 
   /**
    * If the given extension is in a field of the original test instance, returns the extension in
-   * the same field of the copy. This matters because the extension's kit may use other fields of
-   * its instance. Otherwise returns the given extension.
+   * the same field of the copy. Otherwise returns the given extension. The copy needs its own
+   * extension, because an extension's kit may use other fields of the test instance that holds it.
    */
   ClusterExtension counterpart(ClusterExtension extension) {
     for (int i = 0; i < originals.size(); i++) {

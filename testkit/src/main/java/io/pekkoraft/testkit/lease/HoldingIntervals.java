@@ -8,8 +8,8 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
  * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval
- * lasts from the end of the first successful {@code checkLease} call to the start of the last
- * successful call. A delayed thread can only shorten an interval, so there are no false alarms.
+ * lasts from the end of the first {@code checkLease} call that returns true to the start of the
+ * last such call. A delayed thread can only shorten an interval, so there are no false alarms.
  */
 final class HoldingIntervals {
   private final List<Interval> all = new ArrayList<>();
@@ -44,7 +44,10 @@ final class HoldingIntervals {
       return held;
     }
 
-    /** Records the interval. Call this before releasing the lease, or after a failed check. */
+    /**
+     * Records the interval. Call this before releasing the lease, or after {@link #check} has
+     * returned false.
+     */
     void end() {
       if (seen && to > from) {
         add(new Interval(owner, from, to));

@@ -65,7 +65,7 @@ public abstract class LeaseContract {
     return Duration.ofSeconds(40);
   }
 
-  /** Returns how often each of two competing owners acquires the lease. */
+  /** Returns how often each owner acquires the lease in the test in which two owners compete. */
   protected int rounds() {
     return 30;
   }
@@ -86,6 +86,7 @@ public abstract class LeaseContract {
     reconnect(RIGHT);
   }
 
+  /** Checks that no callback for a lost lease was called before its acquisition, or twice. */
   @AfterEach
   protected final void nobodyWasToldOfALossOutOfOrder() {
     synchronized (allLosses) {
@@ -137,6 +138,7 @@ public abstract class LeaseContract {
     assertTrue(left("a").checkLease());
   }
 
+  /** Checks that another owner can acquire a lease after its holder has released it. */
   @Test
   public void what_is_released_can_be_taken_over() {
     Lease lease = left("a");

@@ -46,8 +46,8 @@ final class LossCallback implements Consumer<Optional<Throwable>> {
   /**
    * Returns whether the acquisition has succeeded. If the callback runs on another thread, this
    * method first waits for {@code acquire} to return its {@code CompletionStage}, because the
-   * acquiring thread may just be slow. The method inspects the original stage, because a stage
-   * derived from it may complete later.
+   * acquiring thread may just be slow. The method inspects the very stage that the lease has
+   * returned, because a stage derived from it may complete only after the callback has run.
    */
   private boolean isAcquired() {
     boolean inside = Thread.currentThread() == acquirer && !acquisition.isDone();

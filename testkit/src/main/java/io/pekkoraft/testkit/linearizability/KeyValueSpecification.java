@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * The specification of a key-value store that is empty at first. The checker treats each key
- * separately, as a {@link Specification#partition}. Give every write a unique value, because two
- * equal values can hide a fault.
+ * separately, as a {@link Specification#partition}. Give every write a unique value. Otherwise the
+ * checker cannot tell which write a read has seen, and may miss a fault.
  */
 @StableApi
 public final class KeyValueSpecification

@@ -25,9 +25,9 @@ import java.util.Map;
  * <p>The specification divides the operations into independent partitions, usually by key. The
  * checker searches each partition separately, with the algorithm of Wing and Gong. As Lowe
  * proposed, it caches each <em>search configuration</em> that it visits. Such a configuration
- * consists of the operations that are ordered so far, and the resulting state. It does not use
- * recursion, so histories may be long. It becomes slow with many concurrent operations on one key,
- * especially if their outcomes are unknown.
+ * consists of the operations that are ordered so far, and the resulting state. The search does not
+ * use recursion, so histories may be long. It becomes slow with many concurrent operations on one
+ * key, especially if their outcomes are unknown.
  *
  * @param <S> the type of the state
  * @param <I> the type of the requests
@@ -53,8 +53,8 @@ public final class LinearizabilityChecker<S, I, O> {
   /**
    * Creates a checker with the given budget.
    *
-   * @param budget how many search configurations to examine per partition before giving up. Each is
-   *     kept in memory
+   * @param budget how many search configurations to examine per partition before giving up. Each
+   *     configuration is kept in memory
    */
   public LinearizabilityChecker(Specification<S, I, O> specification, long budget) {
     this.specification = specification;

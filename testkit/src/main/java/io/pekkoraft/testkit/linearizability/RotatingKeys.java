@@ -57,7 +57,8 @@ public final class RotatingKeys {
   /**
    * Returns the key for one operation, which counts as pending until {@link #ended} is called.
    *
-   * @param random a non-negative number, which selects the key, modulo the number of keys in use
+   * @param random a non-negative number. It is taken modulo the number of keys in use, and selects
+   *     one of them
    */
   public synchronized String take(int random) {
     int slot = random % present.size();

@@ -209,10 +209,9 @@ final class Search<S, I, O> {
   }
 
   /**
-   * After a failed search, returns the tick of the furthest return that the search has reached. The
-   * history up to just before that tick is linearizable. However, the operations that were called
-   * before that tick have no valid order once the results that arrived later are taken into
-   * account.
+   * After a failed search, returns the tick of the latest return event that the search has reached
+   * but could not get past. The history as it was known just before that tick is linearizable. So
+   * the response that makes the history non-linearizable arrived at that tick or later.
    */
   long blockedAt() {
     return blockedAt;

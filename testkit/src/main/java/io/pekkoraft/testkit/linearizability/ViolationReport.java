@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why a history is not linearizable. It finds the shortest failing prefix, and shrinks
- * that to a minimal set of conflicting operations. Adding back any single omitted operation does
- * not resolve the conflict.
+ * that to a minimal set of conflicting operations. The shrinking must not create the conflict, so
+ * the set still conflicts if any one omitted operation is added back.
  */
 final class ViolationReport<S, I, O> {
   /**
@@ -145,7 +145,10 @@ final class ViolationReport<S, I, O> {
     return conflict;
   }
 
-  /** Returns the last omitted operation that would resolve the conflict, or null. */
+  /**
+   * Returns the last operation of {@code part} that is missing from {@code conflict} and would make
+   * it linearizable, or null if there is none.
+   */
   private @Nullable ClientOperation<I, O> whatExplains(
       List<ClientOperation<I, O>> conflict, List<ClientOperation<I, O>> part) {
     Set<ClientOperation<I, O>> kept = new HashSet<>(conflict);

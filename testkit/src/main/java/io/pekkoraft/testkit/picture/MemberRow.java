@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class MemberRow {
-  /** The scripts of the picture's HTML page depend on these names. */
+  /**
+   * The names of the row's fields. The scripts of the picture's HTML page depend on these names.
+   */
   static final List<String> FIELDS =
       List.of(
           "process",
@@ -58,7 +60,7 @@ public final class MemberRow {
   }
 
   /**
-   * @param known null if the member knows no leader
+   * @param known the leader that the member knows, or null if it knows none
    */
   public void leaderKnown(@Nullable NodeId known) {
     leader = known;
@@ -100,7 +102,10 @@ public final class MemberRow {
     set("disk", trouble);
   }
 
-  /** Sets a field that only one of the simulators has. */
+  /**
+   * Sets a field by its name. Other classes call this for fields that only one of the two
+   * simulators (protocol or full-stack) provides.
+   */
   public void set(String field, @Nullable Object value) {
     values[fields.indexOf(field)] = value;
   }

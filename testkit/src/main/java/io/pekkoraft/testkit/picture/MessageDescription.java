@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * header of a message, so for such a record the fields are read from the header.
  */
 final class MessageDescription<M extends PeerMessage> {
-  /** Reads a field from a whole message; null hides the field. */
+  /** Reads a field from a whole message. A result of null hides the field. */
   @FunctionalInterface
   interface FromMessage<M> {
     @Nullable Object read(M message);
@@ -27,7 +27,7 @@ final class MessageDescription<M extends PeerMessage> {
     @Nullable Object read(M message, BiFunction<LogEntry.Kind, byte[], String> commands);
   }
 
-  /** Reads a field from a recorded header; null if the header does not have it. */
+  /** Reads a field from a header in a flight record. Returns null if the header lacks the field. */
   @FunctionalInterface
   interface FromHeader {
     @Nullable Object read(FlightRecord.Message header);
@@ -66,7 +66,7 @@ final class MessageDescription<M extends PeerMessage> {
     return new MessageDescription<>(type, label, family, true);
   }
 
-  /** Adds a field that recorded headers do not have. */
+  /** Adds a field that only whole messages have, so it is not shown for a flight record. */
   MessageDescription<M> field(String name, FromMessage<M> fromMessage) {
     return field(name, fromMessage, header -> null);
   }

@@ -271,7 +271,9 @@ public final class MessageDescriptions {
     return more > 0 ? first + ", and " + more + " more" : first;
   }
 
-  /** Returns null, which hides the field, if there is no transfer. */
+  /**
+   * Returns the id of a leadership transfer. Returns null, which hides the field, if there is none.
+   */
   private static @Nullable Long transfer(long id) {
     return id == PeerMessage.NO_TRANSFER ? null : (Long) id;
   }
