@@ -295,8 +295,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all cuts, and all delays set with {@link #delay}. Held messages stay held until they are
-   * released or {@link #calm} is called.
+   * Ends all cuts, and all delays set with {@link #delay}. Messages that {@link #hold} has kept
+   * back still wait until they are released or {@link #calm} is called.
    */
   public void heal() {
     step("heal");
@@ -336,8 +336,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Prepares to run the test once for each order of the {@link #hold held} messages; see {@link
-   * Orders}. Only messages between processes can be held.
+   * Prepares to run the test once for each order in which the {@link #hold held} messages can be
+   * delivered; see {@link Orders}. Only messages between processes can be held.
    */
   public Orders inEveryOrder() {
     return new Orders(
@@ -362,7 +362,7 @@ public final class ApplicationCluster implements AutoCloseable {
   /**
    * Lets virtual time pass.
    *
-   * @throws AssertionError if an invariant is violated or another problem occurs
+   * @throws AssertionError if an invariant is violated or the simulation detects another problem
    */
   public void elapse(Duration duration) {
     choices.checkTime();
@@ -419,15 +419,16 @@ public final class ApplicationCluster implements AutoCloseable {
   /**
    * Checks the invariants now.
    *
-   * @throws AssertionError if an invariant is violated or another problem has occurred
+   * @throws AssertionError if an invariant is violated or the simulation has detected another
+   *     problem
    */
   public void check() {
     world.checkNow();
   }
 
   /**
-   * Returns a report with the headline {@code what}, the last events, and the way to repeat the
-   * run.
+   * Returns a report with the headline {@code what}, the last events, and instructions for
+   * repeating the run.
    */
   public String report(String what) {
     return world.report(what);

@@ -26,8 +26,9 @@ final class ApplicationFaults {
   private static final String TERMINATE = "terminate";
 
   /**
-   * Maps the verb in a planned fault's step, such as "isolate", to the name under which the fault
-   * is counted. Verbs that are not listed are counted under their own names.
+   * A test can plan faults as lines of text, in which a verb such as "isolate" names the fault.
+   * This table maps each verb to the name under which the fault is counted. Verbs that are not
+   * listed are counted under their own names.
    */
   private static final Map<String, String> KIND_OF_VERB =
       Map.of(
@@ -276,8 +277,8 @@ final class ApplicationFaults {
   }
 
   /**
-   * Restarts a process that has terminated. This is needed even after the faults have ended,
-   * because {@link #end} does not restart a process that is still shutting down.
+   * Restarts a process that has terminated. It does so even after the faults have ended, because
+   * {@link #end} cannot restart a process that is still shutting down.
    */
   private void startAfterTermination(String name) {
     if (!on) {

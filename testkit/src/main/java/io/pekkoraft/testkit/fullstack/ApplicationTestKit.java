@@ -28,9 +28,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * }
  * }</pre>
  *
- * <p>A kit is immutable: each option returns a copy, so many tests can share one kit. The seed
- * determines the whole run. The same seed gives exactly the same run, provided that the application
- * uses no randomness of its own and starts no threads.
+ * <p>A kit is immutable: each method that sets an option returns a copy, so many tests can share
+ * one kit. The seed determines the whole run. The same seed gives exactly the same run, provided
+ * that the application uses no randomness of its own and starts no threads.
  */
 @StableApi
 public final class ApplicationTestKit {
@@ -87,7 +87,7 @@ public final class ApplicationTestKit {
   /**
    * Returns a copy with another number of processes, which are named a, b, c and so on.
    *
-   * @param count 1 to 9
+   * @param count the number of processes, from 1 to 9
    */
   public ApplicationTestKit processes(int count) {
     if (count < 1 || count > 9) {

@@ -66,7 +66,7 @@ public final class Disk {
   // --- fault injection
 
   /**
-   * Sets the range of the disk's latency, which applies once to each round of writes to the log,
+   * Sets the range of the disk's latency, which applies once to each batch of writes to the log,
    * and once to each snapshot file. By default, the disk takes no time.
    */
   public void setLatency(Duration least, Duration most) {
@@ -92,7 +92,8 @@ public final class Disk {
 
   /**
    * Makes a storage call fail with a transient error whenever the supplier returns true. Reads and
-   * flushes of open files are exempt, because their errors are not transient.
+   * flushes of open files never fail in this way, because on a real disk their errors are not
+   * transient.
    */
   @InternalApi
   public void refuseCalls(BooleanSupplier when) {
@@ -181,7 +182,10 @@ public final class Disk {
     return failedFlushes > 0 || hasLackedSpace();
   }
 
-  /** Returns whether a write lacked space, or the free space was queried while it was limited. */
+  /**
+   * Returns whether a write has failed for lack of space, or a process has queried the free space
+   * while {@link #setUsable} limited it.
+   */
   boolean hasLackedSpace() {
     return refusedWrites > 0 || limitSeen;
   }
@@ -261,7 +265,7 @@ public final class Disk {
 
   /**
    * Flips one bit in the last write to the log. A member detects the damage when it starts, and
-   * does not take part from then on.
+   * does not take part in its group from then on.
    *
    * @throws IllegalStateException if a process is running, or if there is no log
    */

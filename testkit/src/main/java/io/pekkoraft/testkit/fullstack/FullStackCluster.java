@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group of real members in a {@link VirtualWorld}, named a, b, c and so on. Each member has its
- * own machine and actor system. Throughout the run, the invariants are checked against both the
+ * own machine and actor system. Throughout the run, Raft's invariants are checked against both the
  * messages and the bytes on the disks. This class is not thread-safe.
  *
  * <p>Although it is internal, the class stays in the test kit's jar because the manual of release

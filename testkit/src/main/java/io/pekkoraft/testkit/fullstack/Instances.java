@@ -162,7 +162,7 @@ public final class Instances {
   private final class Observer<M> extends BehaviorInterceptor<M, M> {
     private final Instance instance;
 
-    @SuppressWarnings("unchecked") // Object.class intercepts all messages
+    @SuppressWarnings("unchecked") // with Object.class, all messages are intercepted
     Observer(Instance instance) {
       super((Class<M>) Object.class);
       this.instance = instance;

@@ -149,8 +149,8 @@ public final class Machine {
   }
 
   /**
-   * Sets the error of the machine's time of day. A positive value puts the time of day ahead.
-   * Timeouts do not depend on the time of day.
+   * Sets by how much the machine's time of day is wrong. A positive value puts it ahead of the true
+   * time. Timeouts do not depend on the time of day.
    */
   public void setTimeOfDayError(Duration error) {
     timeOfDayErrorMicros = error.toNanos() / 1000;
@@ -266,7 +266,7 @@ public final class Machine {
     hangAny(dispatcher -> isDiskThread(dispatcher) && which.test(dispatcher));
   }
 
-  /** As {@link #hang}, but selects among all dispatchers. */
+  /** Like {@link #hang}, but can block any dispatcher, and not only those that use the disk. */
   @InternalApi
   public void hangAny(Predicate<String> which) {
     hanging = which;
@@ -280,7 +280,7 @@ public final class Machine {
     hang(dispatcher -> false);
   }
 
-  /** Defers the task and returns true if its dispatcher is blocked. */
+  /** If the task's dispatcher is blocked, keeps the task for later and returns true. */
   @InternalApi
   public boolean defers(String dispatcher, Runnable task) {
     boolean defers = hanging.test(dispatcher);

@@ -143,8 +143,8 @@ public final class Network {
   }
 
   /**
-   * Ends all cuts, and all delays set with {@link #delay(Predicate, Duration)}. Held messages stay
-   * held.
+   * Ends all cuts, and all delays set with {@link #delay(Predicate, Duration)}. Messages that
+   * {@link #hold(Predicate)} has kept back stay held.
    */
   public void healAll() {
     cuts.clear();
@@ -168,8 +168,8 @@ public final class Network {
   }
 
   /**
-   * Keeps back the matching messages from now on, in {@link #held()}. The rule replaces any earlier
-   * one.
+   * Keeps back the matching messages from now on. They wait in {@link #held()} until they are
+   * released or dropped. Each call replaces the predicate of the previous call.
    */
   public void hold(Predicate<Flight> which) {
     hold("the selected messages", which);
@@ -201,7 +201,7 @@ public final class Network {
 
   /**
    * Returns the held messages in the form that {@link OrderDelivery} needs to choose their order. A
-   * message that it delivers arrives without delay, even if the link is cut.
+   * message that {@code OrderDelivery} delivers arrives without delay, even if the link is cut.
    */
   List<OrderDelivery.Message> inOrder() {
     return held.stream()
@@ -382,8 +382,8 @@ public final class Network {
     trace.mix(time.nowNanos());
     trace.mix(flight.from().name() + ">" + flight.to().name() + flight.message().getClass());
     if (flight.message() instanceof Envelope) {
-      // Only envelopes are hashed by content, because other messages may contain names that Pekko
-      // generates independently of the seed.
+      // Only Raft envelopes add their bytes to the hash of the run, because other messages may
+      // contain names that Pekko generates independently of the seed.
       trace.mix(flight.parcel().bytes());
     }
   }

@@ -165,7 +165,8 @@ public final class VirtualWorld {
   /**
    * Lets virtual time pass.
    *
-   * @throws AssertionError if an invariant is violated or another problem occurs
+   * @throws AssertionError if an invariant is violated or another {@linkplain #problem(String)
+   *     problem} is reported
    */
   public void elapse(Duration duration) {
     time.elapse(duration.toNanos());
@@ -177,7 +178,8 @@ public final class VirtualWorld {
    *
    * @param condition evaluated after every step, so it must be quick. It must have no side effects
    * @return false if the condition did not become true within {@code limit}
-   * @throws AssertionError if an invariant is violated or another problem occurs
+   * @throws AssertionError if an invariant is violated or another {@linkplain #problem(String)
+   *     problem} is reported
    */
   public boolean await(BooleanSupplier condition, Duration limit) {
     boolean so = time.await(condition, limit.toNanos());
@@ -218,8 +220,8 @@ public final class VirtualWorld {
   // --- trace and problems
 
   /**
-   * Returns a hash that is equal for two identical runs. It covers messages, disk calls and the
-   * notes of the test.
+   * Returns a hash of the run so far, which is equal for two identical runs. It covers messages,
+   * disk calls and the lines that the test has added with {@link #note}.
    */
   public long traceHash() {
     return trace.hash();
@@ -275,7 +277,10 @@ public final class VirtualWorld {
     disks = lastRead;
   }
 
-  /** Returns a machine's durable log as of the latest check, or null if there was no check. */
+  /**
+   * Returns a machine's durable log as the invariant checks last read it from the disk, or null if
+   * they have not read it.
+   */
   @InternalApi
   public @Nullable DurableLog knownOnDisk(Machine machine) {
     return disks.apply(machine);

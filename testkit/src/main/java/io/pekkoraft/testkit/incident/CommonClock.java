@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * Maps the clocks of several members to one timeline. If two members exchanged messages in both
  * directions, their clocks are aligned by assuming that the lowest latency was the same in both
- * directions. Otherwise their wall clocks are used, with a correction that keeps any message from
- * arriving before it was sent.
+ * directions. Otherwise their wall clocks are used, and are corrected so that no message appears to
+ * arrive before it was sent.
  */
 final class CommonClock {
   private static final long NONE = Long.MAX_VALUE;
@@ -55,7 +55,10 @@ final class CommonClock {
     }
   }
 
-  /** Adjusts the other member's offset, and returns true if messages went in both directions. */
+  /**
+   * Adjusts the clock offset of member {@code other} relative to member {@code one}. Returns true
+   * if messages went in both directions between them.
+   */
   private boolean fit(int one, int other, long there, long back) {
     if (there != NONE && back != NONE) {
       aheadNanos[other] = aheadNanos[one] + (there - back) / 2;

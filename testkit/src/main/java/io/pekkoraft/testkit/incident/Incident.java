@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class Incident {
   private static final int MOST_STEPS = 20_000;
 
-  /** A step of the diagram includes the events that follow on the same member within this time. */
+  /**
+   * An event joins the current step of the diagram if it happens on the same member, and within
+   * this time after the step began.
+   */
   private static final long STEP_NANOS = 1_000_000;
 
   /** A message that has not arrived within this time counts as lost. */
@@ -276,7 +279,7 @@ public final class Incident {
         && clock.nanos(there.get(there.size() - 1)) - sentNanos > LOST_AFTER_NANOS;
   }
 
-  /** Returns the time from which a record is complete for this kind of message. */
+  /** Returns the time from which a member's record contains every message of this kind. */
   private long begins(List<Event> lane, String kind) {
     return lane.stream()
         .filter(event -> event.line instanceof Message one && one.kind().equals(kind))
@@ -296,7 +299,8 @@ public final class Incident {
     @Nullable Object[] state = states.get(event.lane);
     boolean fromLeader =
         message.kind().equals("Heartbeat") || message.kind().equals("AppendEntries");
-    // A leader's step-down is recorded as a separate decision.
+    // If the receiver is a leader itself, its term stays unchanged here. Its record has a separate
+    // decision for stepping down.
     if (fromLeader && !Role.LEADER.name().equals(state[ROLE]) && enterTerm(state, message.term())) {
       state[LEADER] = message.peer().value();
     }

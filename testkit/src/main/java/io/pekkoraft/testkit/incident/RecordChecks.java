@@ -73,7 +73,7 @@ final class RecordChecks {
 
   private void checkContent(NodeId from, NodeId to, Message message) {
     long term = message.term();
-    AppendId append = new AppendId(term, message.number(), 0); // headers lack the previous index
+    AppendId append = new AppendId(term, message.number(), 0); // 0: a header has no previous index
     switch (message.kind()) {
       case "VoteRequest" -> elections.voted(from, term, from);
       case "VoteReply" -> {

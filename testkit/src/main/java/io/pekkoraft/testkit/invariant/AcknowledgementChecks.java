@@ -13,7 +13,10 @@ import io.pekkoraft.testkit.safety.AcknowledgementSafety.AppendId;
 import io.pekkoraft.testkit.safety.LogView;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the appends, the replies and the disk contents to {@link AcknowledgementSafety}. */
+/**
+ * Passes each member's received appends, its replies and its disk contents to {@link
+ * AcknowledgementSafety}, which checks that a member acknowledges only entries that it has stored.
+ */
 final class AcknowledgementChecks {
   private final Simulator simulation;
   private final CommitChecks commits;

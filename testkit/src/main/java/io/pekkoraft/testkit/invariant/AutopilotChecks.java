@@ -50,8 +50,8 @@ public final class AutopilotChecks {
   private final Map<Boot, Long> startedNanos = new HashMap<>();
 
   /**
-   * For each link, the start time of the sender's newest process that has reached the receiver with
-   * a message.
+   * For each pair of sender and receiver, the time at which the sender's process started. Only the
+   * newest process from which the receiver has got a message counts.
    */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
@@ -156,7 +156,7 @@ public final class AutopilotChecks {
         || now.isSameAs(before.jointWith(replaces ? before.makingRoomFor(wanted) : wanted));
   }
 
-  /** Returns why a removal or replacement is wrong, or null if it is justified. */
+  /** Returns why the removal or replacement of a member is wrong, or null if it is justified. */
   private @Nullable String faultOf(
       SimulatedMember leader, Configuration before, Configuration wanted) {
     AutopilotSettings settings = leader.settings().autopilot();

@@ -26,7 +26,7 @@ public final class ClientHistory {
   private int indeterminate;
   private int refused;
 
-  @SuppressWarnings("ArrayRecordComponent") // compared by their content, in one place
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   private record Applied(byte[] result, long chain) {}
 
   public ClientHistory(VirtualWorld world) {

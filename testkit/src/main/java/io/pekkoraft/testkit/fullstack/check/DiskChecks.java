@@ -84,7 +84,10 @@ public final class DiskChecks {
     return NodeId.of(machine.name());
   }
 
-  /** Returns the shared checker, so that entries in messages are compared with those on disk. */
+  /**
+   * Returns the checker of log entries. The checks of messages use the same instance, so that
+   * entries in messages are compared with those on disk.
+   */
   public LogSafety<Machine> logSafety() {
     return logSafety;
   }

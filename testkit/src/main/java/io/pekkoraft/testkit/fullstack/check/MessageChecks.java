@@ -115,7 +115,10 @@ public final class MessageChecks {
     return sent.equals(arrived);
   }
 
-  /** Returns the outcomes in a form whose results are compared by content. */
+  /**
+   * Returns the reply's outcomes as lists, so that {@code equals} compares their result bytes by
+   * content.
+   */
   private static List<List<Object>> comparable(ForwardReply reply) {
     List<List<Object>> outcomes = new ArrayList<>();
     for (Answered answered : reply.outcomes()) {

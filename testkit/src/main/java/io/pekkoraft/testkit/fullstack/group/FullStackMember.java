@@ -81,8 +81,7 @@ public final class FullStackMember {
             0,
             "pekko-raft.persistence.snapshot-store.directory",
             DataPaths.DESCRIPTORS,
-            "pekko-raft.direct-completion", // so that the checks see each reply in the step that
-                                            // produces it
+            "pekko-raft.direct-completion", // the checks must see each reply at once
             "on",
             "pekko.log-dead-letters",
             "off",

@@ -40,8 +40,8 @@ public final class MachineBoot {
   }
 
   /**
-   * Returns the process whose code is running, and fails outside a simulation. Objects that Pekko
-   * creates by reflection have no other way to find their process.
+   * Returns the process whose code is running on this thread. Throws if it is called outside a
+   * simulation. Objects that Pekko creates by reflection have no other way to find their process.
    */
   public static MachineBoot current() {
     return Objects.requireNonNull(
@@ -132,7 +132,8 @@ public final class MachineBoot {
   }
 
   /**
-   * Blocks the calling code for this much virtual time, and until any pause has ended.
+   * Blocks the calling code for this much virtual time. If the process is paused by then, the code
+   * stays blocked until the process resumes.
    *
    * @throws PowerLost if the process has ended by then
    */

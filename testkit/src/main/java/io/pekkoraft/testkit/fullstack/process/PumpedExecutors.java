@@ -101,8 +101,8 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
 
   /**
    * The executor for Pekko's logging. It runs tasks even while the process hangs or is paused. If
-   * it deferred a task, the task would later count as a step, and logging would then change the
-   * run.
+   * it deferred a task, the task would later count as a step of the simulation, and logging would
+   * then change the run.
    */
   private static final class LogThread extends Pumped {
     LogThread(MachineBoot boot) {

@@ -12,7 +12,10 @@ import java.util.Map;
  * The results are cached, because merging configurations is a noticeable cost in short runs.
  */
 public final class VirtualConfigurations {
-  /** Keyed by identity, because comparing two configurations costs as much as building one. */
+  /**
+   * The cached results. They are keyed by the identity of the overrides, because comparing two
+   * configurations costs as much as building one.
+   */
   private final IdentityHashMap<Config, Config> made = new IdentityHashMap<>();
 
   /**
@@ -44,7 +47,7 @@ public final class VirtualConfigurations {
     forced.put("pekko.loggers-dispatcher", PumpedExecutors.LOG_DISPATCHER);
     forced.put("pekko.actor.provider", SimulatedRefProvider.class.getName());
     forced.put("pekko.scheduler.implementation", VirtualScheduler.class.getName());
-    forced.put("pekko.fail-mixed-versions", "off"); // saves a check of the versions in each run
+    forced.put("pekko.fail-mixed-versions", "off"); // skips Pekko's version check, to save time
     forced.put("pekko.jvm-shutdown-hooks", "off");
     forced.put("pekko.jvm-exit-on-fatal-error", "off");
     forced.put("pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off");

@@ -29,7 +29,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
   public VirtualScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {}
 
   @Override
-  @SuppressWarnings("deprecation") // the newer methods delegate to this abstract one
+  @SuppressWarnings("deprecation") // Pekko's newer methods delegate to this one
   public Cancellable schedule(
       FiniteDuration initialDelay,
       FiniteDuration interval,

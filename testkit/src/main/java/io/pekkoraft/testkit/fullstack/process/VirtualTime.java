@@ -53,7 +53,8 @@ public final class VirtualTime {
   }
 
   /**
-   * Runs the given code. Whenever the code blocks on a Scala future, all ready tasks are run first.
+   * Runs the given code. Whenever the code is about to block on a Scala future, all ready tasks run
+   * first, so that they can complete the future.
    */
   public <T> T pumping(Supplier<T> code) {
     thread = Thread.currentThread();
@@ -176,7 +177,10 @@ public final class VirtualTime {
     goTo(end);
   }
 
-  /** Advances the time, unless a nested {@link #takeTime} has already gone further. */
+  /**
+   * Advances the time to {@code nanos}, unless a nested {@link #takeTime} has already advanced it
+   * further.
+   */
   private void goTo(long nanos) {
     nowNanos = Math.max(nowNanos, nanos);
   }

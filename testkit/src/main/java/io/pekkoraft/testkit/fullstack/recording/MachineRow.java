@@ -51,9 +51,10 @@ final class MachineRow {
   }
 
   /**
-   * Fills a row with the present state of the machine.
+   * Writes the present state of the machine into the {@link MemberRow} that the diagram shows.
    *
-   * @param newestToken returns the greatest token of a singleton
+   * @param newestToken returns the greatest fencing token that any instance of the named singleton
+   *     has had
    * @param disk the last known durable log, or null
    */
   void read(MemberRow row, ToLongFunction<String> newestToken, @Nullable DurableLog disk) {

@@ -83,7 +83,10 @@ public final class ObservedMember implements NodeObserver {
         : behavior;
   }
 
-  /** Expects the member to drop this message instance, which is about to be delivered. */
+  /**
+   * Records that the member is expected to drop this message object, which is about to be
+   * delivered. {@link #isDropped} later tells whether it did.
+   */
   public void awaitDrop(PeerMessage message) {
     awaited.add(message);
   }
@@ -94,8 +97,8 @@ public final class ObservedMember implements NodeObserver {
   }
 
   /**
-   * Returns this member's observer. If the world's listener has changed, the new listener is first
-   * asked for an observer.
+   * Returns the observer to which this member's decisions are passed. The world's listener supplies
+   * it, so a new one is requested whenever that listener has changed.
    */
   private NodeObserver currentObserver() {
     WorldListener present = boot.machine().world().listener();

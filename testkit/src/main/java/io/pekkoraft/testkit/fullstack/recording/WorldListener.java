@@ -19,7 +19,10 @@ public interface WorldListener {
 
   // --- messages
 
-  /** A message leaves for its receiver, perhaps after it was held. */
+  /**
+   * A message leaves for its receiver, either when it is sent or when the test stops holding it
+   * back.
+   */
   default void underWay(Flight flight) {}
 
   /** The network has duplicated a message. */

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records a run of the full-stack simulator for a picture, which is a diagram with one lane
- * (timeline) for each machine. All activity on a machine at one instant is one step, except that
- * each arriving message begins a new step. If an actor handles a message later than it arrived, the
- * handling is a separate step.
+ * (timeline) for each machine. The diagram is divided into steps. All activity on a machine at one
+ * instant is one step, except that each arriving message begins a new step. If an actor handles a
+ * message later than it arrived, the handling is a separate step.
  *
  * <p>A machine may run members of several groups, but its lane shows only the state of the group
  * that started first. Other groups appear only in the text of the steps.
@@ -93,7 +93,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
 
   // --- steps
 
-  /** Begins a step on this lane, unless the current step belongs to it. */
+  /** Begins a step on this lane, unless the current step already belongs to the lane. */
   private void ensureStep(int lane) {
     if (!continuesStep(lane)) {
       step(lane, Sort.OWN, OWN, null);

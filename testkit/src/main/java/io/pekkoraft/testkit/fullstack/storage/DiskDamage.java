@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is
- * never zeroed or reverted to its old contents. At the end of the log, such damage would look
- * exactly like a write that never reached the disk (see {@code docs/format.md}).
+ * never zeroed or reverted to its old contents. At the end of the log, a zeroed or reverted sector
+ * would look exactly like a write that never reached the disk (see {@code docs/format.md}).
  */
 public final class DiskDamage {
   private static final int SECTOR = 512;
@@ -60,7 +60,7 @@ public final class DiskDamage {
   }
 
   /**
-   * Flips a bit in the body of the newest batch.
+   * Flips a bit in the body of the newest batch in the write-ahead log.
    *
    * @throws IllegalStateException if there is no log
    */

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data in the write-ahead log and the snapshot store. Events are sorted by sequence
- * number, because the write-ahead log sometimes copies old events to its end, so their order on
- * disk can differ.
+ * A member's data in the write-ahead log and the snapshot store. The events are sorted by sequence
+ * number. Their order on disk can be different, because the write-ahead log sometimes copies old
+ * events to its end.
  *
  * @param snapshot the snapshot from which recovery starts, or null
  * @param replaced the sequence number of that snapshot, or 0 if there is none
@@ -117,8 +117,9 @@ public record DurableEvents(
   }
 
   /**
-   * Returns whether the sequence numbers of the events have no gap, and reach at least as far as
-   * those in {@code before}.
+   * Returns whether no event of {@code before} was lost. That is the case if the sequence numbers
+   * of these events have no gap, and the last one is at least as high as the last one in {@code
+   * before}.
    */
   public boolean comprises(DurableEvents before) {
     return events.size() == lastSequenceNr() - replaced

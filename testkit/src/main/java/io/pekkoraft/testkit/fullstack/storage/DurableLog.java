@@ -34,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * @param entries the entries by index
  * @param snapshot the newest snapshot, or null
  * @param state identifies the state in the snapshot's file; null if there is no such file
- * @param truncations the log truncations, except those in batches that also changed the term
- * @param holes descriptions of the entries whose index or hash does not match the preceding entry
+ * @param truncations the log truncations, except those that were written in the same batch as a
+ *     change of the term
+ * @param holes descriptions of the entries that do not continue the preceding entry, because their
+ *     index or their hash of that entry is wrong
  */
 public record DurableLog(
     boolean founded,
@@ -105,8 +107,8 @@ public record DurableLog(
   }
 
   /**
-   * Returns a placeholder for an unreadable log. It has an item in {@code holes}, so the checks
-   * report it.
+   * Returns a placeholder for an unreadable log. Its list of {@code holes} is not empty, so the
+   * invariant checks report a violation.
    */
   public static DurableLog unreadable() {
     return new DurableLog(

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * A directory with two views: the files that the operating system shows, and the files that are
- * durable. They differ by the unflushed changes.
+ * durable. Only the first view includes the unflushed changes.
  */
 public final class SimulatedDirectory {
   /** The kinds of calls that modify the directory or its files. */
@@ -31,7 +31,10 @@ public final class SimulatedDirectory {
     SYNC_DIRECTORY
   }
 
-  /** Intercepts every modifying call, to inject faults. Its exceptions reach the caller. */
+  /**
+   * Intercepts every modifying call, to inject faults. An exception that the guard throws reaches
+   * the code that made the call.
+   */
   @FunctionalInterface
   public interface Guard {
     /** Performs every call unchanged. */
